@@ -275,7 +275,7 @@ components:
       description: The body did not arrive in time. Nothing is stored.
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
     Conflict:
-      description: The group is not a share group, or it has renewal disabled.
+      description: The group is not a share group, has renewal disabled, or is new to a used topic and needs `group reset`.
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
     Gone:
       description: The receipt's lock, group or topic is gone. A repeated accept gets this too.

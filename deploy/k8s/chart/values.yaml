@@ -174,6 +174,8 @@ apply:
   #   topics:
   #     - {name: orders, partitions: 6}
   #     - {name: orders.later, config: {schedule.target.topic: orders}}
+  #   groups:
+  #     - {name: mailers, topics: [orders], start: earliest}
   # The contents of the schema files that it names, by file name.
   schemaFiles: {}
   # Such as ["--prune-sections=users,acls"], which revokes what the file no longer names.

@@ -7,6 +7,7 @@ import io.minikafka.broker.schedule.Marks;
 import io.minikafka.coordinator.GroupTopics;
 import io.minikafka.coordinator.SavedTopicState;
 import io.minikafka.group.RestoreOffsets;
+import io.minikafka.group.record.GroupRecord;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.log.recoverypoint.restore.TopicDownload;
 import io.minikafka.log.write.TopicFiles;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -41,6 +43,7 @@ final class Staging implements AutoCloseable {
       TopicEntry entry,
       List<Partition> partitions,
       List<RestoreOffsets.Saved> groups,
+      Optional<GroupRecord.UsedTopic> used,
       List<String> aborted,
       List<String> losses) {}
 
@@ -83,6 +86,7 @@ final class Staging implements AutoCloseable {
         entry,
         partitions,
         state.offsetsFor(entry.id()),
+        state.usedAs(entry.id()),
         endTransactions(partitions, state),
         List.copyOf(losses));
   }

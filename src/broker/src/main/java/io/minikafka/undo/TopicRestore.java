@@ -391,7 +391,7 @@ final class TopicRestore {
       throws IOException {
     List<TopicEntry> entries = new ArrayList<>(List.of(entry));
     List<TopicOrigin> newOrigins = new ArrayList<>(List.of(origin.withId(entry.id())));
-    List<RestoreOffsets.Saved> offsets = new ArrayList<>(ready.groups());
+    List<Staging.Ready> staged = new ArrayList<>(List.of(ready));
     if (epochs.successor(live).isPresent() && hasSubscribers()) {
       // Until a heartbeat removes them, members would read it at their offsets in the other topic.
       ready.partitions().forEach(one -> one.pauseFetches(true));
@@ -405,7 +405,7 @@ final class TopicRestore {
         Staging.Ready aside = stage(staging, capture(live.get()), replacedAs);
         entries.add(aside.entry());
         newOrigins.add(replaced.withId(aside.entry().id()));
-        offsets.addAll(aside.groups());
+        staged.add(aside);
       }
       feed.requireOpen();
       gap = usedOffsets.store(engine.logs().resumeOffsets(), ready.partitions(), live);
@@ -413,7 +413,7 @@ final class TopicRestore {
       Result<List<Topic>> result =
           topics
               .staged()
-              .publish(entries, live.map(Topic::entry), () -> store(newOrigins, offsets))
+              .publish(entries, live.map(Topic::entry), () -> store(newOrigins, staged))
               .join();
       if (result instanceof Result.Refused<?> && topics.staged().isReserved(entry.id()).join()) {
         var _ = ask(RestoreOffsets.Discard::new).join();
@@ -451,11 +451,13 @@ final class TopicRestore {
   }
 
   private CompletableFuture<Optional<Refusal>> store(
-      List<TopicOrigin> newOrigins, List<RestoreOffsets.Saved> groups) {
+      List<TopicOrigin> newOrigins, List<Staging.Ready> staged) {
+    var groups = staged.stream().flatMap(one -> one.groups().stream()).toList();
+    var used = staged.stream().flatMap(one -> one.used().stream()).toList();
     return origins
         .addRestored(newOrigins)
         .thenCompose(
-            stored -> stored.compose(_ -> ask(ticket -> new RestoreOffsets(ticket, groups))))
+            stored -> stored.compose(_ -> ask(ticket -> new RestoreOffsets(ticket, groups, used))))
         .thenApply(result ->
             switch (result) {
               case Result.Refused<GroupResult>(Refusal why) -> Optional.of(why);

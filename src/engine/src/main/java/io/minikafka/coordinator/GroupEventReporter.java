@@ -81,6 +81,11 @@ final class GroupEventReporter {
       }
       case GroupNews.OutOfAttempts out -> observer.onOutOfAttempts(out.end() - out.first());
       case GroupNews.Dropped dropped -> log(dropped);
+      case GroupNews.SkippedHistory(String group, String topic, long offsets) ->
+          LOG.log(
+              Level.WARNING,
+              "group '%s' starts in topic '%s' after %s that other or deleted groups have finished; to run them, use: minikafka group reset GROUP --topic %s --to-earliest"
+                  .formatted(Printable.of(group), topic, Counted.of(offsets, "record"), topic));
       case GroupNews.DeadLettersDue _ -> {}
       case GroupNews.OffsetExpired expired -> {
         observer.onCommitExpired();

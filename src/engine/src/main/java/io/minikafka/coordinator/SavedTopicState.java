@@ -7,6 +7,7 @@ import io.minikafka.group.RestoreOffsets;
 import io.minikafka.group.codec.GroupRecordCodec;
 import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.record.Progress;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.Replay;
 import io.minikafka.transaction.Transaction;
@@ -31,6 +32,7 @@ public final class SavedTopicState {
   private final Map<GroupRecord.RedrivenKey, CommittedOffset> redriven = new HashMap<>();
   private final Map<GroupRecord.FailedKey, GroupRecord.FailedPage> failed = new HashMap<>();
   private final Map<String, Transaction> transactions = new HashMap<>();
+  private List<Progress> deletedGroups = List.of();
 
   public SavedTopicState(UUID topic) {
     this.topic = topic;
@@ -59,6 +61,8 @@ public final class SavedTopicState {
           redriven.put(key, marks);
       case GroupRecord.FailedPage page when isOfTopic(page.key().partition()) ->
           failed.put(page.key(), page);
+      case GroupRecord.UsedTopic(var key, var groups) when key.topic().equals(topic) ->
+          deletedGroups = groups;
       case GroupRecord.Group group -> kinds.put(group.key().group(), group.kind());
       case GroupRecord.Transactional(var value)
           when value.partitions().stream().anyMatch(this::isOfTopic) ->
@@ -113,6 +117,13 @@ public final class SavedTopicState {
           .add(new GroupRecord.FailedPage(moved, page.ranges(), page.forgotten()));
     });
     return List.copyOf(groups.values());
+  }
+
+  /** Returns the progress of the topic's deleted groups, under the restored topic's ID. */
+  public Optional<GroupRecord.UsedTopic> usedAs(UUID restored) {
+    return Optional.of(
+            new GroupRecord.UsedTopic(new GroupRecord.UsedTopicKey(restored), deletedGroups))
+        .filter(used -> !used.groups().isEmpty());
   }
 
   private RestoreOffsets.Saved empty(String group) {

@@ -182,10 +182,12 @@ public final class Capacity {
   /** Groups without members that have no offsets, or only offsets past their retention. */
   private Stream<Group> evictable() {
     return table.groups.values().stream()
-        .filter(group -> !group.isInUse())
-        .filter(group ->
-            group.offsets.isEmpty() || wallMs - group.lastUsedMs() >= limits.offsetsRetentionMs())
+        .filter(group -> isAbandoned(group) || (!group.isInUse() && group.offsets.isEmpty()))
         .filter(group -> table.transactions.ofGroup(group.name).isEmpty());
+  }
+
+  boolean isAbandoned(Group group) {
+    return !group.isInUse() && wallMs - group.lastUsedMs() >= limits.offsetsRetentionMs();
   }
 
   private long evictableBytes(Stream<Group> groups) {

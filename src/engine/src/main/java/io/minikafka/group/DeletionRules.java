@@ -6,6 +6,7 @@ import io.minikafka.group.result.GroupNews;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.result.GroupResult.FetchedOffset;
 import io.minikafka.result.Refusal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -34,9 +35,7 @@ final class DeletionRules {
       return;
     }
     if (!delete.validateOnly()) {
-      group.offsets.select(delete.partitions()).stream()
-          .filter(id -> group.offsets.stored(id).isPresent())
-          .forEach(id -> group.offsets.delete(context, id));
+      group.deleteOffsets(context, group.offsets.select(delete.partitions()));
     }
     context.answer(delete.ticket(), new GroupResult.OffsetsSet(group.generation(), previous));
   }
@@ -73,15 +72,21 @@ final class DeletionRules {
       if (!mayExpire(group)) {
         continue;
       }
+      List<PartitionId> withHistory = new ArrayList<>();
       for (PartitionId partition : List.copyOf(group.offsets.commits.keySet())) {
         CommittedOffset commit = group.offsets.stored(partition).orElseThrow();
         if (hasExpired(group, partition, sweep)) {
-          group.offsets.delete(context, partition);
+          if (isOfNothing(commit.offset(), partition, sweep)) {
+            group.offsets.delete(context, partition);
+          } else {
+            withHistory.add(partition);
+          }
           context.tell(
               new GroupNews.OffsetExpired(
                   group.name, context.table.topics.nameOf(partition), partition, commit.offset()));
         }
       }
+      group.deleteOffsets(context, withHistory);
       if (group.offsets.commits.isEmpty()
           && context.wallMs - group.saved.emptySinceMs() >= limits.maxSessionMs()) {
         group.delete(context);

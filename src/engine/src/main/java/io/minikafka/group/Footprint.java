@@ -99,6 +99,10 @@ public final class Footprint {
             + ofDeliveries(page.ranges().size());
   }
 
+  static long of(GroupRecord.@Nullable UsedTopic used) {
+    return used == null ? 0 : COMMIT_BYTES + ofDeliveries(used.groups().size());
+  }
+
   private static long of(String text) {
     if (text.isEmpty()) {
       return 0;

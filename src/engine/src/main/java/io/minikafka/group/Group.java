@@ -81,8 +81,17 @@ public abstract class Group extends Timed {
 
   /** Deletes a group without members, and its offsets. */
   void delete(EventContext context) {
+    table.usedTopics.remember(context, this, offsets.commits.keySet());
     offsets.deleteIf(context, _ -> true);
     context.delete(saved.key());
+  }
+
+  /** Deletes the offsets that it has in these partitions. Their topics still count as used. */
+  void deleteOffsets(EventContext context, List<PartitionId> partitions) {
+    List<PartitionId> stored =
+        partitions.stream().distinct().filter(offsets.commits::containsKey).toList();
+    table.usedTopics.remember(context, this, stored);
+    stored.forEach(id -> offsets.delete(context, id));
   }
 
   /** Applies a member's record or tombstone and returns the change in memory use. */

@@ -40,6 +40,8 @@ public final class GroupTable {
   /** Only of the groups that have configs of their own. They outlive their group, as in Kafka. */
   final TreeMap<String, GroupConfig> configs = new TreeMap<>();
 
+  final UsedTopics usedTopics = new UsedTopics();
+
   public final Deadlines deadlines = new Deadlines();
 
   public TopicsView topics = TopicsView.EMPTY;
@@ -119,6 +121,11 @@ public final class GroupTable {
       case GroupRecord.RedrivenKey key -> storedChanged(obtain(name).offsets.apply(key, record));
       case GroupRecord.FailedKey key ->
           failedBytes += obtain(name).offsets.failed.apply(key, record);
+      case GroupRecord.UsedTopicKey key -> {
+        storedChanged(usedTopics.apply(key, record));
+        // The rest concerns a group, and a Kafka client can give one this key's empty name.
+        return;
+      }
       case GroupRecord.MemberKey key -> {
         GroupProtocol protocol = GroupProtocol.ofMemberKey(protocols, key.type());
         Group group = groups.get(name);
@@ -309,6 +316,7 @@ public final class GroupTable {
     }
     configs.forEach((name, config) ->
         records.add(new GroupRecord.Config(new GroupRecord.ConfigKey(name), config.overrides())));
+    records.addAll(usedTopics.all());
     transactions.after("").map(GroupRecord.Transactional::new).forEach(records::add);
     return records;
   }

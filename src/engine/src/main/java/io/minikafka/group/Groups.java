@@ -89,6 +89,7 @@ public final class Groups {
     } else {
       context.write(new GroupRecord.Opening(table.opening + 1));
     }
+    table.usedTopics.dropDeletedTopics(context);
     for (Group group : List.copyOf(table.groups.values())) {
       group.offsets.repairPages(context);
       group.offsets.deleteIf(context, topics::isDeleted);
@@ -223,6 +224,9 @@ public final class Groups {
             .map(TopicsView.TopicView::name)
             .toList();
     table.topics = topics;
+    if (deleted) {
+      table.usedTopics.dropDeletedTopics(context);
+    }
     for (Group group : List.copyOf(table.groups.values())) {
       restored.forEach(topic -> removeSubscribers(context, group, topic));
       if (deleted) {

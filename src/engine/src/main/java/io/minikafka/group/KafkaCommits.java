@@ -155,10 +155,11 @@ final class KafkaCommits {
 
   void store(Collection<PartitionOffset> changes) {
     Group group = existing == null ? create() : existing;
+    List<PartitionId> deleted = new ArrayList<>();
     for (PartitionOffset offset : changes) {
       if (offset.offset() == -1 && offset.metadata().isEmpty()) {
         // OffsetFetch returns just this for "no offset", and a deletion needs no newer format.
-        group.offsets.delete(context, offset.partition());
+        deleted.add(offset.partition());
       } else {
         group.offsets.commit(
             context,
@@ -170,6 +171,9 @@ final class KafkaCommits {
                 offset.metadata(),
                 Math.max(CommittedOffset.NO_LEADER_EPOCH, offset.leaderEpoch())));
       }
+    }
+    if (!deleted.isEmpty()) {
+      group.deleteOffsets(context, deleted);
     }
   }
 
@@ -193,11 +197,11 @@ final class KafkaCommits {
     for (PartitionId partition : partitions) {
       boolean inUse = subscribed.contains(table.topics.nameOf(partition));
       errors.add(inUse ? CoordinatorError.GROUP_SUBSCRIBED_TO_TOPIC : CoordinatorError.NONE);
-      if (!inUse && existing.offsets.stored(partition).isPresent()) {
-        existing.offsets.delete(context, partition);
-      }
     }
-    dropPending(partitions.stream().filter(one -> !subscribed.contains(table.topics.nameOf(one))));
+    List<PartitionId> unused =
+        partitions.stream().filter(one -> !subscribed.contains(table.topics.nameOf(one))).toList();
+    existing.deleteOffsets(context, unused);
+    dropPending(unused.stream());
     respond(errors);
   }
 

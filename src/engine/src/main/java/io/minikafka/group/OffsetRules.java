@@ -83,6 +83,7 @@ public final class OffsetRules {
   /** Lowers the commits and undo data that lie beyond the end of a truncated log. */
   void on(GroupEvent.PartitionOpened opened) {
     PartitionId partition = opened.partition();
+    context.table.usedTopics.truncate(context, partition, opened.ends().endOf(0));
     UnaryOperator<CommittedOffset> clamp =
         commit -> commit.truncatedTo(opened.ends().endOf(commit.epoch()));
     for (Group group : List.copyOf(context.table.groups.values())) {

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  * no longer exist. The offsets come first, so that no consumer finds the topics without them. If
  * the broker stops before the topics exist, the next start deletes the offsets.
  */
-public record RestoreOffsets(long ticket, List<Saved> groups) implements GroupEvent.ProtocolEvent {
+public record RestoreOffsets(long ticket, List<Saved> groups, List<GroupRecord.UsedTopic> used)
+    implements GroupEvent.ProtocolEvent {
   /**
    * @param kind see {@link GroupProtocol#kind}
    * @param redriven see {@link GroupRecord.Redriven}
@@ -40,6 +41,7 @@ public record RestoreOffsets(long ticket, List<Saved> groups) implements GroupEv
     public void handle(EventContext context) {
       List.copyOf(context.table.groups.values())
           .forEach(group -> group.offsets.deleteIf(context, context.table.topics::isDeleted));
+      context.table.usedTopics.dropDeletedTopics(context);
       context.answer(ticket, new GroupResult.Done());
     }
 
@@ -60,6 +62,9 @@ public record RestoreOffsets(long ticket, List<Saved> groups) implements GroupEv
                       "the offsets of group '%s' cannot be stored: %s"
                           .formatted(Echo.of(saved.group), why)),
               () -> store(context, saved));
+    }
+    if (context.table.hasQueueFormat()) {
+      used.forEach(context::write);
     }
     context.answer(ticket, new Restored(skipped));
   }

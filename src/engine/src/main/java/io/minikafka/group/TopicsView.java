@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.IntStream;
 
 /** Which topics there are. Immutable; any thread. */
 public final class TopicsView {
@@ -31,6 +32,10 @@ public final class TopicsView {
     /** False also for the audit trail, which patterns and share groups leave out. */
     public boolean isOrdinary() {
       return !internal && !Names.isInternal(name);
+    }
+
+    public List<PartitionId> partitionIds() {
+      return IntStream.range(0, partitions).mapToObj(i -> new PartitionId(id, i)).toList();
     }
   }
 

@@ -67,6 +67,7 @@ class ClassicSimulationTest {
 
     driver.advance(ClassicDriver.SESSION_MS);
     assertInstanceOf(GroupResult.OffsetsSet.class, delete());
+    driver.tell(new GroupEvent.TopicsChanged(TopicsView.EMPTY));
     assertEquals(0, driver.groups.memoryBytes());
   }
 

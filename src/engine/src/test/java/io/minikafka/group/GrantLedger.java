@@ -54,6 +54,7 @@ final class GrantLedger {
       case GroupNews.Clamped _,
           GroupNews.OutOfAttempts _,
           GroupNews.Dropped _,
+          GroupNews.SkippedHistory _,
           GroupNews.DeadLettersDue _ -> {}
       case GroupNews.OffsetExpired expired -> {}
       case GroupNews.Rebalanced rebalanced -> {}

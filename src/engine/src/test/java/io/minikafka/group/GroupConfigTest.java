@@ -40,7 +40,7 @@ class GroupConfigTest {
     driver.restart();
     assertEquals(
         new GroupConfig.OffsetReset.ByDuration(Duration.ofHours(1)),
-        driver.groups.config("g").shareOffsetReset());
+        driver.groups.config("g").shareOffsetReset().orElseThrow());
     assertEquals(List.of(), driver.groups.list());
 
     reset("g");

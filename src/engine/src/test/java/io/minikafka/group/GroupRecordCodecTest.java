@@ -19,6 +19,7 @@ import io.minikafka.group.record.GroupRecord.CommitKey;
 import io.minikafka.group.record.GroupRecord.GroupKey;
 import io.minikafka.group.record.GroupRecord.MemberKey;
 import io.minikafka.group.record.GroupRecord.ResetKey;
+import io.minikafka.group.record.Progress;
 import io.minikafka.group.record.ResetOffset;
 import io.minikafka.group.result.MemberState;
 import java.nio.ByteBuffer;
@@ -70,8 +71,13 @@ class GroupRecordCodecTest {
   private static final GroupRecord FORGOTTEN =
       new GroupRecord.FailedPage(new GroupRecord.FailedKey("g", PARTITION, 0), List.of(), 6);
 
+  private static final GroupRecord USED =
+      new GroupRecord.UsedTopic(
+          new GroupRecord.UsedTopicKey(PARTITION.topicId()),
+          List.of(new Progress(Progress.idOf("g"), 3, 5, 7)));
+
   private static final List<GroupRecord> ALL =
-      List.of(COMMIT, GROUP, MEMBER, OPENING, RESET, FIRST_RESET, FORGOTTEN);
+      List.of(USED, COMMIT, GROUP, MEMBER, OPENING, RESET, FIRST_RESET, FORGOTTEN);
 
   @Test
   void failedPageHasTheBytesOfARedrivenPartitionThatNoTopicHas() {
@@ -116,6 +122,14 @@ class GroupRecordCodecTest {
     refused(key, value.slice(0, 25));
     refused(key, longer(value));
     refused(key, value.duplicate().put(29, (byte) 1));
+  }
+
+  @Test
+  void usedTopicHasTheseBytes() {
+    assertEquals("17 00 000102030405060708090a0b0c0d0e0f", key(USED, 1, 1, 16));
+    assertEquals(
+        "01000000 5d841436dcd833a5 03000000 0500000000000000 0700000000000000",
+        value(USED, 4, 8, 4, 8, 8));
   }
 
   @Test

@@ -102,6 +102,7 @@ class MixedGroupTest {
     driver.advance(2 * SESSION_MS);
     var deleted = driver.ask(ticket -> new GroupEvent.DeleteGroup(ticket, "g", false));
     assertInstanceOf(GroupResult.OffsetsSet.class, deleted.resultNow());
+    driver.tell(new GroupEvent.TopicsChanged(TopicsView.EMPTY));
     assertEquals(0, driver.groups.memoryBytes());
   }
 

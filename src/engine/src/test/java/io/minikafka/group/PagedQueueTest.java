@@ -110,7 +110,7 @@ class PagedQueueTest {
     var offsets = Map.of(PARTITION, driver.stored());
     var saved =
         new RestoreOffsets.Saved("copy", GroupRecord.Group.SHARE, offsets, Map.of(), List.of());
-    driver.ask(ticket -> new RestoreOffsets(ticket, List.of(saved))).resultNow();
+    driver.ask(ticket -> new RestoreOffsets(ticket, List.of(saved), List.of())).resultNow();
     assertEquals(
         List.of(new DeliveredRange(0, 100, 1)),
         driver.replay().positions("copy").orElseThrow().commits().get(PARTITION).deliveries());
@@ -163,6 +163,7 @@ class PagedQueueTest {
     driver.advance(2L * ShareDriver.SESSION_MS);
     driver.ask(ticket -> new GroupEvent.DeleteGroup(ticket, "g", false)).resultNow();
     assertEquals(List.of(), driver.replay().list());
+    driver.tell(new GroupEvent.TopicsChanged(TopicsView.EMPTY));
     assertEquals(Footprint.ofConfig("g", driver.groups.config("g")), driver.groups.memoryBytes());
   }
 

@@ -267,6 +267,7 @@ class ShareGroupTest {
     driver.heartbeat("a", -1);
     driver.ask(ticket -> new GroupEvent.DeleteGroup(ticket, "g", false)).resultNow();
     driver.advance(LOCK_MS);
+    driver.tell(new GroupEvent.TopicsChanged(TopicsView.EMPTY));
     assertEquals(0, driver.groups.memoryBytes());
   }
 

@@ -59,6 +59,8 @@ final class Transcript {
           GroupRecord.Redriven _,
           GroupRecord.FailedPage _ ->
           throw new AssertionError(record);
+      // Only share groups read these; see UsedTopicsTest.
+      case GroupRecord.UsedTopic _, GroupRecord.Tombstone(GroupRecord.UsedTopicKey _) -> {}
       case GroupRecord.Commit commit ->
           say("write commit %s %s", name(commit.key().partition()), offset(commit.value()));
       case GroupRecord.Group group ->
@@ -86,6 +88,7 @@ final class Transcript {
                 case GroupRecord.TransactionKey _,
                     GroupRecord.ConfigKey _,
                     GroupRecord.DeliveryPageKey _,
+                    GroupRecord.UsedTopicKey _,
                     GroupRecord.RedrivenKey _,
                     GroupRecord.FailedKey _ ->
                     throw new AssertionError(record);
@@ -112,7 +115,10 @@ final class Transcript {
       case GroupNews.Granted granted -> {} // The member's record says it.
       case GroupNews.Ended ended ->
           say("%s no longer owns %s: %s", ended.member(), name(ended.partition()), ended.reason());
-      case GroupNews.OutOfAttempts _, GroupNews.Dropped _, GroupNews.DeadLettersDue _ ->
+      case GroupNews.OutOfAttempts _,
+          GroupNews.Dropped _,
+          GroupNews.DeadLettersDue _,
+          GroupNews.SkippedHistory _ ->
           throw new AssertionError(news);
       case GroupNews.Clamped clamped ->
           say(

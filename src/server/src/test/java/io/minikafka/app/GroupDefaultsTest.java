@@ -30,7 +30,7 @@ class GroupDefaultsTest {
   void listedConfigsReplaceTheirDefaults() {
     GroupConfig config = of("share.delivery.count.limit = 10, share.auto.offset.reset=latest,");
     assertEquals(10, config.shareDeliveryLimit());
-    assertEquals(new GroupConfig.OffsetReset.Latest(), config.shareOffsetReset());
+    assertEquals(new GroupConfig.OffsetReset.Latest(), config.shareOffsetReset().orElseThrow());
     assertEquals(30_000, config.shareLockMs());
   }
 

@@ -10,6 +10,7 @@ import io.minikafka.group.config.DeadLetterUser;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.result.GroupResult;
+import io.minikafka.group.share.ShareProtocol;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
 import io.minikafka.result.Refusal;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -47,6 +49,12 @@ public final class GroupConfiguration {
 
   private final Coordinator coordinator;
   private final Audit audit;
+
+  /**
+   * @param configured the sorted names of the groups that have configs of their own
+   * @param queues see {@link ShareProtocol#queues}
+   */
+  public record Listed(List<String> configured, SortedMap<String, List<String>> queues) {}
 
   GroupConfiguration(Coordinator coordinator, Audit audit) {
     this.audit = audit;
@@ -65,6 +73,10 @@ public final class GroupConfiguration {
   /** The sorted names of the groups that have configs of their own. */
   public CompletableFuture<Result<List<String>>> list() {
     return query(Groups::configured);
+  }
+
+  public CompletableFuture<Result<Listed>> listWithQueues() {
+    return query(groups -> new Listed(groups.configured(), ShareProtocol.queues(groups)));
   }
 
   private <T> CompletableFuture<Result<T>> query(Function<Groups, T> query) {

@@ -1,10 +1,15 @@
 package io.minikafka.broker.offsets;
 
+import io.minikafka.PartitionId;
+import io.minikafka.audit.Audit;
 import io.minikafka.audit.EventDraft;
 import io.minikafka.caller.Caller;
+import io.minikafka.result.Echo;
 import io.minikafka.text.Listing;
 import java.lang.System.Logger.Level;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Logs the changes that operators make to groups. Stateless. */
 final class GroupAudit {
@@ -33,6 +38,21 @@ final class GroupAudit {
       reset.oldOffset().ifPresent(offset -> event.before(partition, offset));
       reset.newOffset().ifPresent(offset -> event.after(partition, offset));
     }
+  }
+
+  static void started(
+      Caller caller,
+      String group,
+      String topic,
+      Map<PartitionId, Long> offsets,
+      Audit.Change change) {
+    Map<String, Long> named = new LinkedHashMap<>();
+    offsets.forEach((id, offset) -> named.put(topic + "-" + id.partition(), offset));
+    log(
+        caller,
+        "group '%s' was started".formatted(Echo.of(group)),
+        named.entrySet().stream().map(one -> one.getKey() + " at " + one.getValue()).toList());
+    change.applied(event -> named.forEach(event.topic(topic)::after));
   }
 
   static String inWords(PartitionReset reset) {

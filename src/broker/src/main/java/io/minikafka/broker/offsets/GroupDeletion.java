@@ -4,9 +4,14 @@ import io.minikafka.audit.Audit;
 import io.minikafka.audit.AuditAction;
 import io.minikafka.caller.Caller;
 import io.minikafka.coordinator.Coordinator;
+import io.minikafka.directory.FormatVersion;
 import io.minikafka.group.GroupEvent;
+import io.minikafka.group.Groups;
 import io.minikafka.group.OffsetsDigest;
+import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.result.GroupResult;
+import io.minikafka.group.share.ShareProtocol;
 import io.minikafka.result.Echo;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
@@ -31,8 +36,9 @@ public final class GroupDeletion {
 
   /**
    * @param digest a later call can require it, and is then refused if the offsets have moved
+   * @param warnings what the workers of a share group do after the deletion
    */
-  public record Deleted(List<CommittedPartition> offsets, String digest) {}
+  public record Deleted(List<CommittedPartition> offsets, String digest, List<String> warnings) {}
 
   public GroupDeletion(Topics topics, Coordinator coordinator, Audit audit) {
     this.audit = audit;
@@ -102,10 +108,10 @@ public final class GroupDeletion {
         validateOnly,
         change ->
             coordinator
-                .ask(event)
+                .observe(event, groups -> warnings(groups, group))
                 .thenApply(result ->
                     result.map(set -> {
-                      var offsets = (GroupResult.OffsetsSet) set;
+                      var offsets = (GroupResult.OffsetsSet) set.result();
                       var deleted = deleted(caller, what, validateOnly, offsets);
                       if (action == AuditAction.GROUP_DELETE || !deleted.isEmpty()) {
                         change.applied(draft ->
@@ -114,8 +120,40 @@ public final class GroupDeletion {
                                     .topic(one.topic())
                                     .before(one.topic() + "-" + one.partition(), one.offset())));
                       }
-                      return new Deleted(deleted, OffsetsDigest.of(offsets.previous()));
+                      return new Deleted(
+                          deleted,
+                          OffsetsDigest.of(offsets.previous()),
+                          deleted.isEmpty() ? List.of() : set.before());
                     })));
+  }
+
+  private List<String> warnings(Groups groups, String group) {
+    if (ShareProtocol.describe(groups, group).isEmpty()) {
+      return List.of();
+    }
+    GroupConfig config = groups.config(group);
+    if (config.withKafkaDefaults(false).shareOffsetReset().isPresent()) {
+      String start = config.value(GroupConfigKey.SHARE_AUTO_OFFSET_RESET);
+      return List.of(
+          "share.auto.offset.reset=%s still applies after the deletion, so the group's next worker %s."
+              .formatted(
+                  start,
+                  switch (start) {
+                    case "earliest" -> "runs every job again";
+                    case "latest" -> "skips the waiting jobs";
+                    default -> "can repeat finished jobs and skip waiting ones";
+                  }));
+    }
+    if (topics.formatVersion() < FormatVersion.QUEUES) {
+      return List.of(
+          "Until `upgrade finalize`, the broker forgets which jobs a deleted group has finished, so its next worker can run them all again.");
+    }
+    return List.of(
+        "Where the group has finished jobs, its HTTP workers get 409 until you run `group reset`. Kafka clients %s."
+            .formatted(
+                config.kafkaDefaults()
+                    ? "skip the waiting jobs"
+                    : "continue at the deleted offsets"));
   }
 
   private List<CommittedPartition> deleted(

@@ -8,14 +8,18 @@ import io.minikafka.audit.Audit;
 import io.minikafka.audit.AuditAction;
 import io.minikafka.broker.groups.GroupInspection;
 import io.minikafka.broker.offsets.PartitionReset.Clamp;
+import io.minikafka.broker.share.ShareFetch;
 import io.minikafka.caller.Caller;
 import io.minikafka.coordinator.Coordinator;
+import io.minikafka.group.GroupEvent;
 import io.minikafka.group.admin.AdminEvent;
 import io.minikafka.group.admin.AdminEvent.OffsetChange;
+import io.minikafka.group.config.GroupConfig.OffsetReset;
 import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.result.GroupPositions;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.result.GroupResult.UndoneOffset;
+import io.minikafka.group.share.StartQueue;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
@@ -364,6 +368,41 @@ public final class OffsetResets {
         now.isEmpty()
             ? List.of("no offset was committed before the reset; the commit is removed")
             : List.of());
+  }
+
+  /** Gives a share group its first offsets in a topic; see {@link StartQueue}. */
+  public CompletableFuture<Result<StartQueue.Started>> startQueue(
+      Caller caller,
+      String group,
+      String topic,
+      Optional<OffsetReset> start,
+      boolean validateOnly) {
+    var request =
+        new StartQueue(
+            topic,
+            start,
+            id ->
+                topics
+                    .partition(id)
+                    .filter(one -> one.snapshot().readable())
+                    .map(ShareFetch::bounds),
+            validateOnly);
+    return audit.change(
+        caller,
+        AuditAction.GROUP_RESET,
+        group,
+        validateOnly,
+        change ->
+            coordinator
+                .ask(ticket -> new GroupEvent.Kafka(ticket, group, request))
+                .thenApply(reply ->
+                    reply.map(done -> {
+                      var started = (StartQueue.Started) done;
+                      if (!validateOnly && started.start().isPresent()) {
+                        GroupAudit.started(caller, group, topic, started.offsets(), change);
+                      }
+                      return started;
+                    })));
   }
 
   /** Whether the caller may apply a plan now. Holding its token grants nothing. */

@@ -255,7 +255,7 @@ public final class ShareFetch {
     return !active.watches.awaitsBucket(session.group, partition, data.timers().nanoTime());
   }
 
-  private static LogBounds bounds(Partition partition) {
+  public static LogBounds bounds(Partition partition) {
     long start = partition.snapshot().start();
     return new LogBounds(
         start,

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 /** Parses the file, has the broker validate every change, and only then makes the changes. */
 @Command(
     name = "apply",
-    description = "Make topics, schemas, group configs, users, ACLs and quotas match a YAML file.",
+    description = "Make topics, schemas, groups, users, ACLs and quotas match a YAML file.",
     footer = {
       "",
       "On a terminal, it shows the plan and asks before it deletes anything.",

@@ -17,8 +17,7 @@ import picocli.CommandLine.Command;
 /** Reads everything before it prints, so that a failure leaves no partial file to prune by. */
 @Command(
     name = "export",
-    description =
-        "Print topics, schemas, group configs, users, ACLs and quotas as a file for apply.",
+    description = "Print topics, schemas, groups, users, ACLs and quotas as a file for apply.",
     footer = {
       "",
       "The file has no passwords, records or offsets.",

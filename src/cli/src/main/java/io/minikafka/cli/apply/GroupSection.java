@@ -2,7 +2,9 @@ package io.minikafka.cli.apply;
 
 import io.minikafka.admin.v1.GroupServiceDescribeConfigRequest;
 import io.minikafka.admin.v1.GroupServiceListRequest;
+import io.minikafka.admin.v1.GroupServiceListResponse;
 import io.minikafka.admin.v1.GroupServiceUpdateConfigRequest;
+import io.minikafka.admin.v1.QueueTopics;
 import io.minikafka.cli.command.AdminOption;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -10,15 +12,21 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
-/** Group configs. Members and committed offsets are never changed. */
+/**
+ * Group configs, and the {@link DeclaredQueue}s. Members and existing offsets are never changed.
+ */
 final class GroupSection implements Section {
   private final AdminOption admin;
   private final Map<String, YamlValue> names = new HashMap<>();
   private final List<Declared> declared = new ArrayList<>();
 
-  private record Declared(YamlValue item, String name, DeclaredConfigs configs) {}
+  private record Declared(
+      YamlValue item, String name, DeclaredConfigs configs, DeclaredQueue queue) {}
 
   GroupSection(AdminOption admin) {
     this.admin = admin;
@@ -26,19 +34,28 @@ final class GroupSection implements Section {
 
   @Override
   public void parse(YamlValue item) throws LineException {
-    item.allowKeys("name", "config");
+    item.allowKeys("name", "config", "topics", "start");
     String name = item.get("name").text();
     item.addTo(names, name);
-    declared.add(new Declared(item, name, DeclaredConfigs.of(item)));
+    var configs = DeclaredConfigs.of(item);
+    declared.add(new Declared(item, name, configs, DeclaredQueue.of(item, configs)));
   }
 
   @Override
   public void plan(Plan plan) throws IOException {
-    List<String> others = list().stream().filter(name -> !names.containsKey(name)).toList();
+    GroupServiceListResponse listing = list();
+    List<String> others =
+        listing.getConfigured().getNamesList().stream()
+            .filter(name -> !names.containsKey(name))
+            .toList();
     var current = Prefetched.of(names.keySet(), this::configs);
     for (Declared group : declared) {
       plan.check(
           group.item, () -> configure(plan, group.name, current.get(group.name), group.configs));
+    }
+    Map<String, List<String>> queues = queues(listing);
+    for (Declared group : declared) {
+      group.queue.plan(plan, admin, queues.getOrDefault(group.name, List.of()));
     }
     for (String name : plan.toPrune("groups", "configured group", others, group -> group)) {
       plan.checkPruning(
@@ -75,14 +92,21 @@ final class GroupSection implements Section {
   @Override
   public List<Map<String, Object>> export(Consumer<String> warnings) throws IOException {
     List<Map<String, Object>> items = new ArrayList<>();
-    List<String> groups = list();
-    var current = Prefetched.of(groups, this::configs);
+    GroupServiceListResponse listing = list();
+    Map<String, List<String>> queues = queues(listing);
+    Set<String> groups = new TreeSet<>(listing.getConfigured().getNamesList());
+    Set<String> configured = Set.copyOf(groups);
+    groups.addAll(queues.keySet());
+    var current = Prefetched.of(configured, this::configs);
     for (String name : groups) {
-      Map<String, String> own = current.get(name).own();
-      if (!own.isEmpty()) {
-        Map<String, Object> item = new LinkedHashMap<>();
-        item.put("name", name);
-        item.put("config", Configs.withUnits(own));
+      Map<String, Object> item = new LinkedHashMap<>(Map.of("name", name));
+      if (queues.containsKey(name)) {
+        item.put("topics", queues.get(name));
+      }
+      if (configured.contains(name) && !current.get(name).own().isEmpty()) {
+        item.put("config", Configs.withUnits(current.get(name).own()));
+      }
+      if (item.size() > 1) {
         items.add(item);
       }
     }
@@ -94,8 +118,13 @@ final class GroupSection implements Section {
     return Configs.ofGroup(admin.groups(stub -> stub.describeConfig(request)).getSettingsList());
   }
 
-  private List<String> list() throws IOException {
+  private static Map<String, List<String>> queues(GroupServiceListResponse listing) {
+    return listing.getQueuesList().stream()
+        .collect(Collectors.toMap(QueueTopics::getGroup, QueueTopics::getTopicsList));
+  }
+
+  private GroupServiceListResponse list() throws IOException {
     var request = GroupServiceListRequest.newBuilder().setConfigured(true).build();
-    return admin.groups(stub -> stub.list(request)).getConfigured().getNamesList();
+    return admin.groups(stub -> stub.list(request));
   }
 }

@@ -108,6 +108,16 @@ final class Plan {
     (step.action() == Step.Action.DELETE ? deletions : changes).add(step);
   }
 
+  /** Whether an earlier section has added this step. */
+  boolean has(Step.Action action, String resource, String name) {
+    return (action == Step.Action.DELETE ? deletions : changes)
+        .stream()
+            .anyMatch(step ->
+                step.action() == action
+                    && step.resource().equals(resource)
+                    && step.name().equals(name));
+  }
+
   MembershipOrder memberships() {
     return memberships;
   }

@@ -37,7 +37,8 @@ final class GroupDeleteCommand extends GroupDeletion {
             .setValidateOnly(validateOnly)
             .build();
     var response = admin.groups(stub -> stub.delete(request));
-    return new Offsets(group, response.getOffsetsList(), response.getOffsetsDigest());
+    return new Offsets(
+        group, response.getOffsetsList(), response.getOffsetsDigest(), response.getWarningsList());
   }
 
   @Override

@@ -50,7 +50,8 @@ final class GroupDeleteOffsetsCommand extends GroupDeletion {
             .setValidateOnly(validateOnly)
             .build();
     var response = admin.groups(stub -> stub.deleteOffsets(request));
-    return new Offsets(group, response.getOffsetsList(), response.getOffsetsDigest());
+    return new Offsets(
+        group, response.getOffsetsList(), response.getOffsetsDigest(), response.getWarningsList());
   }
 
   @Override

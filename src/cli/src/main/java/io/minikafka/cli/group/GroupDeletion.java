@@ -18,7 +18,8 @@ abstract class GroupDeletion extends ChangeCommand {
   /**
    * @param digest identifies the offsets to the broker
    */
-  record Offsets(String group, List<CommittedPartition> list, String digest) {}
+  record Offsets(
+      String group, List<CommittedPartition> list, String digest, List<String> warnings) {}
 
   GroupDeletion() {}
 
@@ -49,6 +50,7 @@ abstract class GroupDeletion extends ChangeCommand {
               to.println("group %s:".formatted(preview.group));
             }
             ResetOutput.committed(to, preview.list);
+            preview.warnings.forEach(to::println);
           });
       if (dryRun) {
         tell(preview);
@@ -96,6 +98,7 @@ abstract class GroupDeletion extends ChangeCommand {
     return new JsonObject()
         .put("group", deleted.group)
         .put("dryRun", dryRun)
-        .putAll(ResetOutput.committed(deleted.list));
+        .putAll(ResetOutput.committed(deleted.list))
+        .putIf(!deleted.warnings.isEmpty(), "warnings", deleted.warnings);
   }
 }

@@ -25,6 +25,7 @@ import io.minikafka.group.record.GroupRecord.GroupKey;
 import io.minikafka.group.record.GroupRecord.MemberKey;
 import io.minikafka.group.record.GroupRecord.OpeningKey;
 import io.minikafka.group.record.GroupRecord.ResetKey;
+import io.minikafka.group.record.Progress;
 import io.minikafka.group.record.ResetOffset;
 import io.minikafka.record.Header;
 import io.minikafka.transaction.TransactionCodec;
@@ -49,6 +50,7 @@ import java.util.Optional;
  *  20 config   str group
  *  21 redriven str group, id topic, u32 partition; also failed records, see FailedPageCodec
  *  22 page     str group, id topic, u32 partition, u32 page
+ *  23 used topic  id topic
  * value  of
  *   1 commit   i64 offset, u32 epoch, i64 commitTime, str metadata, optional u32 leaderEpoch
  *              or, in a share group, i32 -1 and deliveries
@@ -62,6 +64,7 @@ import java.util.Optional;
  *  20 config   list(str name, str value); more in headers, see GroupConfigCodec
  *  21 redriven u64 offset, optional deliveries
  *  22 page     deliveries
+ *  23 used topic  list(i64 group, u32 partition, u64 unfinished, u64 finishedEnd); see Progress
  * deliveries   DeliveriesCodec
  * </pre>
  *
@@ -86,6 +89,7 @@ public final class GroupRecordCodec {
   private static final int CONFIG = 20;
   private static final int REDRIVEN = 21;
   private static final int DELIVERY_PAGE = 22;
+  private static final int USED_TOPIC = 23;
 
   public static final Codec<PartitionId> PARTITION =
       Messages.of(
@@ -137,6 +141,15 @@ public final class GroupRecordCodec {
           field("offset", U64, ResetOffset::offset),
           field("previous", list(COMMIT_VALUE), reset -> reset.previous().stream().toList()));
 
+  private static final Codec<List<Progress>> USED_TOPIC_VALUE =
+      list(
+          Messages.of(
+              Progress::new,
+              field("group", I64, Progress::group),
+              field("partition", U32, Progress::partition),
+              field("unfinished", U64, Progress::unfinished),
+              field("finishedEnd", U64, Progress::finishedEnd)));
+
   private GroupRecordCodec() {}
 
   private record GroupValue(int kind, long generation, String assignor, long emptySinceMs) {}
@@ -159,6 +172,7 @@ public final class GroupRecordCodec {
         STR.write(key.group(), begin(out, key.type()));
         STR.write(key.member(), out);
       }
+      case GroupRecord.UsedTopicKey key -> ID.write(key.topic(), begin(out, USED_TOPIC));
       case OpeningKey key -> begin(out, OPENING);
       case GroupRecord.ConfigKey key -> STR.write(key.group(), begin(out, CONFIG));
       case ResetKey key -> RESET_KEY.write(key, begin(out, RESET));
@@ -227,6 +241,8 @@ public final class GroupRecordCodec {
         yield Optional.of(out.toBuffer());
       }
       case GroupRecord.FailedPage page -> Optional.of(FailedPageCodec.value(page));
+      case GroupRecord.UsedTopic used ->
+          Optional.of(BufferSink.encode(USED_TOPIC_VALUE, used.groups()));
       case GroupRecord.Tombstone tombstone -> Optional.empty();
     };
   }
@@ -275,6 +291,7 @@ public final class GroupRecordCodec {
       }
       case GROUP -> GROUP_KEY.readAll(in);
       case CONFIG -> new GroupRecord.ConfigKey(STR.readAll(in));
+      case USED_TOPIC -> new GroupRecord.UsedTopicKey(ID.readAll(in));
       case OPENING -> {
         if (in.hasRemaining()) {
           throw new MalformedException(in.remaining() + " bytes too many");
@@ -326,6 +343,8 @@ public final class GroupRecordCodec {
       case GroupRecord.ConfigKey config ->
           new GroupRecord.Config(config, GroupConfigCodec.VALUES.readAll(in));
       case OpeningKey opening -> new GroupRecord.Opening(U64.readAll(in));
+      case GroupRecord.UsedTopicKey used ->
+          new GroupRecord.UsedTopic(used, USED_TOPIC_VALUE.readAll(in));
       case ResetKey reset -> new GroupRecord.Reset(reset, readReset(in));
       case DeliveryPageKey page -> new GroupRecord.DeliveryPage(page, DeliveriesCodec.read(0, in));
       case GroupRecord.FailedKey failed -> FailedPageCodec.read(failed, in);

@@ -138,13 +138,18 @@ public record GroupConfig(
     return user.isEmpty() ? Optional.empty() : Optional.of(DeadLetterUser.parse(user));
   }
 
-  public OffsetReset shareOffsetReset() {
-    String value = value(SHARE_AUTO_OFFSET_RESET);
-    return switch (value) {
-      case "earliest" -> new OffsetReset.Earliest();
-      case "latest" -> new OffsetReset.Latest();
-      default -> new OffsetReset.ByDuration(GroupConfigKey.duration(value).orElseThrow());
-    };
+  /** Empty if only the built-in default applies, which is not a request to repeat a history. */
+  public Optional<OffsetReset> shareOffsetReset() {
+    var key = SHARE_AUTO_OFFSET_RESET;
+    if (!kafkaDefaults && !overrides.containsKey(key) && !brokerDefaults.containsKey(key)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        switch (value(key)) {
+          case "earliest" -> new OffsetReset.Earliest();
+          case "latest" -> new OffsetReset.Latest();
+          default -> new OffsetReset.ByDuration(GroupConfigKey.duration(value(key)).orElseThrow());
+        });
   }
 
   /** The group's own value, or else the default. */

@@ -71,7 +71,7 @@ public enum GroupConfigKey {
           Type.STRING,
           "latest, earliest or by_duration:PnDTnHnMn.nS",
           text -> List.of("latest", "earliest").contains(text) || duration(text).isPresent()),
-      "Where a share group starts in a topic that it has not read before. A partition that is added later starts at its first record."),
+      "Where a share group starts in a topic that it has not read before. Unless this is set, it does not repeat what other groups have finished. A partition that is added later starts at its first record."),
   SHARE_ISOLATION_LEVEL(
       "share.isolation.level",
       "read_committed",

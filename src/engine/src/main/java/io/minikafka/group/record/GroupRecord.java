@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * One entry of the offsets log: the whole state of one key. The log holds nothing else, and
@@ -168,6 +169,21 @@ public sealed interface GroupRecord {
   record DeliveryPage(DeliveryPageKey key, List<DeliveredRange> ranges) implements GroupRecord {
     public DeliveryPage {
       ranges = List.copyOf(ranges);
+    }
+  }
+
+  /** Key type 23. It belongs to no group. */
+  record UsedTopicKey(UUID topic) implements Key {
+    @Override
+    public String group() {
+      return "";
+    }
+  }
+
+  /** How far the topic's deleted groups had come; see {@code UsedTopics}. */
+  record UsedTopic(UsedTopicKey key, List<Progress> groups) implements GroupRecord {
+    public UsedTopic {
+      groups = List.copyOf(groups);
     }
   }
 

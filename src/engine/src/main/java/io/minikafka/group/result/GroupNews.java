@@ -65,6 +65,9 @@ public sealed interface GroupNews {
   record Dropped(String group, String topic, PartitionId partition, List<DeliveredRange> ranges)
       implements GroupNews {}
 
+  /** A share group started after this many offsets, because it must not repeat their history. */
+  record SkippedHistory(String group, String topic, long offsets) implements GroupNews {}
+
   /** Records of a share group have begun to wait for their dead letters. */
   record DeadLettersDue(String group) implements GroupNews {}
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * receives its assignment again.
  */
 final class HeartbeatRules {
-  private static final ShareResponse OTHER_KIND =
+  private static final ShareResponse.Failed OTHER_KIND =
       new ShareResponse.Failed(
           CoordinatorError.GROUP_ID_NOT_FOUND,
           "The group is not a share group. Delete it, or use another group id.");
@@ -68,16 +68,32 @@ final class HeartbeatRules {
    * Joins or renews the member of workers with tokens. They run on many hosts, so the member names
    * none: each change of it would be written to the offsets log.
    */
-  Optional<GroupResult.Refused> join(String member, String topic) {
+  Optional<GroupResult.Refused> join(String topic, ShareRequest.Fetch fetch) {
+    String member = fetch.worker().member();
     var join =
         new Heartbeat(member, Heartbeat.JOIN, null, ShareMember.HTTP_CLIENT, "", List.of(topic));
-    return Checks.groupName(table, name)
+    return checkCreate()
+        .or(() -> checkStart(fetch.demand()))
         .or(() ->
             on(join) instanceof ShareResponse.Failed failed
-                ? Checks.refuse(
-                    isOtherKind() ? BrokerError.NOT_POSSIBLE : BrokerError.LIMIT_REACHED,
-                    failed.message())
+                ? Checks.refuse(BrokerError.LIMIT_REACHED, failed.message())
                 : Optional.empty());
+  }
+
+  /** Refuses a name that no share group has, and that a new one cannot get. */
+  Optional<GroupResult.Refused> checkCreate() {
+    return isOtherKind()
+        ? Checks.refuse(BrokerError.NOT_POSSIBLE, OTHER_KIND.message())
+        : Checks.groupName(table, name).or(() -> context.capacity.checkCount(name));
+  }
+
+  /** This comes before the join, because a member would block the reset that the error names. */
+  private Optional<GroupResult.Refused> checkStart(ShareRequest.Demand demand) {
+    return demand.partitions().stream()
+        .findFirst()
+        .flatMap(id -> table.topics.withId(id.topicId()))
+        .flatMap(topic -> new TopicStart(context, name, topic, demand.logs()).whyNotUnasked())
+        .flatMap(why -> Checks.refuse(BrokerError.NOT_POSSIBLE, why));
   }
 
   ShareResponse create() {
@@ -157,7 +173,7 @@ final class HeartbeatRules {
     return new ShareResponse.Failed(CoordinatorError.GROUP_MAX_SIZE_REACHED, message);
   }
 
-  private ShareGroup obtain() {
+  ShareGroup obtain() {
     if (table.group(name).filter(Group::isShareGroup).isEmpty()) {
       context.write(ShareGroup.groupRecord(name, 0, context.wallMs));
     }

@@ -6,6 +6,7 @@ import io.minikafka.group.Group;
 import io.minikafka.group.GroupProtocol;
 import io.minikafka.group.GroupTable;
 import io.minikafka.group.KafkaCommit;
+import io.minikafka.group.TopicsView.TopicView;
 import io.minikafka.group.record.GroupRecord;
 import io.minikafka.group.result.GroupDescription.MemberView;
 import io.minikafka.group.result.GroupDescription.OwnedView;
@@ -83,6 +84,15 @@ final class ShareGroup extends Group {
         .map(ShareMember::id)
         .findFirst()
         .orElse("");
+  }
+
+  /** The sorted topics in which it has offsets. */
+  List<String> topicNames() {
+    return offsets.topicIds().stream()
+        .flatMap(id -> table.topics.withId(id).stream())
+        .map(TopicView::name)
+        .sorted()
+        .toList();
   }
 
   void save(EventContext context, ShareMember member) {
@@ -169,6 +179,7 @@ final class ShareGroup extends Group {
         .anyMatch(topic -> changes.containsKey(topic.name()))) {
       new StartOffsets(context, this).startAddedPartitions();
     }
+    new StartOffsets(context, this).startAwaitedTopics(changes.keySet());
     members().stream()
         .flatMap(member -> member.topics().stream())
         .filter(changes::containsKey)

@@ -14,6 +14,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Kafka's share group protocol (KIP-932). Each member has its own record in the offsets log. */
@@ -33,6 +35,14 @@ public enum ShareProtocol implements GroupProtocol {
     return groups
         .find(group, ShareGroup.class)
         .map(found -> new View(found.epoch(), List.copyOf(found.members())));
+  }
+
+  /** The sorted topics in which each share group has offsets, by group. Omits groups with none. */
+  public static SortedMap<String, List<String>> queues(Groups groups) {
+    SortedMap<String, List<String>> queues = new TreeMap<>();
+    groups.findAll(ShareGroup.class).forEach(group -> queues.put(group.name, group.topicNames()));
+    queues.values().removeIf(List::isEmpty);
+    return queues;
   }
 
   /** A partition in which records wait for their dead letters. Immutable. */

@@ -49,7 +49,7 @@ public sealed interface ShareRequest extends KafkaRequest {
 
   /**
    * The fetch of a worker with a token, which first joins the group. It is refused with
-   * NOT_POSSIBLE if the group is of another kind.
+   * NOT_POSSIBLE if the group is of another kind, or would repeat the topic's history.
    */
   record JoinAndFetch(String topic, Fetch fetch) implements ShareRequest {}
 
@@ -151,7 +151,7 @@ public sealed interface ShareRequest extends KafkaRequest {
                       ticket, DeliveryRules.withoutGroup(fetch, context.table.config(group))));
       case JoinAndFetch(String topic, Fetch fetch) ->
           new HeartbeatRules(context, group)
-              .join(fetch.worker.member(), topic)
+              .join(topic, fetch)
               .ifPresentOrElse(
                   refused -> context.answer(ticket, refused),
                   () -> fetch.handle(context, ticket, group));

@@ -1,10 +1,15 @@
 package io.minikafka.group.share;
 
 import io.minikafka.PartitionId;
+import io.minikafka.TopicIds;
+import io.minikafka.group.CommittedOffsets;
 import io.minikafka.group.EventContext;
+import io.minikafka.group.TopicUse;
 import io.minikafka.group.TopicsView.TopicView;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.config.GroupConfig.OffsetReset;
+import io.minikafka.group.result.GroupNews;
+import io.minikafka.group.result.GroupResult.Refused;
 import io.minikafka.group.share.ShareRequest.Demand;
 import io.minikafka.group.share.ShareResponse.Acquired;
 import io.minikafka.group.share.ShareResponse.LimitReached;
@@ -12,17 +17,22 @@ import io.minikafka.group.share.ShareResponse.Outcome;
 import io.minikafka.group.share.ShareResponse.TimeLookup;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.ToLongFunction;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Decides where a group starts in the partitions for which it has no offset.
  *
- * <p>{@code share.auto.offset.reset} applies only to a topic in which the group has no offset at
- * all, and then to all its partitions at once. Any other partition without an offset was therefore
- * added later or left out of a reset. It starts at 0, as in Kafka, so that no record is skipped.
+ * <p>A group starts in all partitions of a topic at once, as {@code share.auto.offset.reset} says.
+ * If that config is not set, the group must not repeat the history of other groups. An HTTP worker
+ * is then {@linkplain TopicStart#whyNotUnasked refused} in a used topic. A Kafka client has no such
+ * error, so it gets the safe start of {@link TopicUse}.
+ *
+ * <p>Any other partition without an offset was added later or left out of a reset. It starts at 0,
+ * as in Kafka, so that no record is skipped. If its offset was deleted, it continues there.
  */
 final class StartOffsets {
   private final EventContext context;
@@ -39,9 +49,25 @@ final class StartOffsets {
    * #startFor}.
    */
   void startAddedPartitions() {
-    for (TopicView topic : topics(group.offsets.topicIds().stream())) {
-      commit(withoutOffset(topic), _ -> 0);
-    }
+    topics(group.offsets.topicIds().stream()).forEach(this::startRest);
+  }
+
+  /**
+   * Starts in the new topics for which members have been waiting. The members notice a topic only
+   * with their next heartbeat, and would miss what another group finishes until then.
+   */
+  void startAwaitedTopics(Set<String> changed) {
+    GroupConfig config = context.table.config(group.name);
+    group.members().stream()
+        .filter(one -> offsetReset(config, one.isHttp()).isEmpty())
+        .flatMap(one -> one.topics().stream())
+        .filter(changed::contains)
+        .distinct()
+        .flatMap(name -> context.table.topics.named(name).stream())
+        .filter(topic -> topic.isOrdinary() && !TopicIds.isRestored(topic.id()))
+        .map(topic -> new TopicStart(context, group.name, topic, _ -> Optional.empty()))
+        .filter(start -> !start.isStarted() && !start.isUsed())
+        .forEach(start -> commit(start.topic.partitionIds(), _ -> 0));
   }
 
   /**
@@ -52,14 +78,11 @@ final class StartOffsets {
    */
   Outcome startFor(Worker worker, Demand demand) {
     Outcome outcome = Acquired.NOTHING;
-    Stream<PartitionId> unstarted =
-        demand.partitions().stream().filter(id -> group.offsets.get(id).isEmpty());
+    Stream<PartitionId> unstarted = demand.partitions().stream().filter(this::lacksOffset);
     for (TopicView topic : topics(unstarted.map(PartitionId::topicId).distinct())) {
-      List<PartitionId> partitions = withoutOffset(topic);
+      var start = new TopicStart(context, group.name, topic, demand.logs());
       Outcome started =
-          partitions.size() < topic.partitions()
-              ? commit(partitions, _ -> 0)
-              : startNewTopic(partitions, offsetReset(worker), demand);
+          start.isStarted() ? startRest(topic) : startNew(start, worker.hasToken(), demand);
       if (started instanceof TimeLookup) {
         return started;
       }
@@ -68,21 +91,21 @@ final class StartOffsets {
     return outcome;
   }
 
-  /**
-   * An HTTP worker is not a Kafka client, so it has no reason to expect Kafka's default, which
-   * skips the jobs that were sent before the first worker.
-   */
-  private OffsetReset offsetReset(Worker worker) {
-    GroupConfig config = context.table.config(group.name);
-    return (worker.hasToken() ? config.withKafkaDefaults(false) : config).shareOffsetReset();
+  private Outcome startRest(TopicView topic) {
+    List<PartitionId> rest = topic.partitionIds().stream().filter(this::lacksOffset).toList();
+    if (rest.isEmpty()) {
+      return Acquired.NOTHING;
+    }
+    var use = new TopicUse(context, group.name, topic.id(), _ -> 0);
+    return commit(rest, id -> use.deletedAt(id).orElse(0L));
   }
 
-  private Outcome startNewTopic(List<PartitionId> partitions, OffsetReset reset, Demand demand) {
-    return switch (reset) {
-      case OffsetReset.Earliest _ ->
-          commit(partitions, id -> demand.logs().apply(id).map(LogBounds::start).orElse(0L));
-      case OffsetReset.Latest _ ->
-          commit(partitions, id -> demand.logs().apply(id).map(LogBounds::end).orElse(0L));
+  private Outcome startNew(TopicStart start, boolean isHttp, Demand demand) {
+    List<PartitionId> partitions = start.topic.partitionIds();
+    return switch (offsetReset(context.table.config(group.name), isHttp).orElse(null)) {
+      case null -> startSafely(start);
+      case OffsetReset.Earliest _ -> commit(partitions, id -> start.log(id).start());
+      case OffsetReset.Latest _ -> commit(partitions, id -> start.log(id).end());
       case OffsetReset.ByDuration _ when demand.startOffsets().keySet().containsAll(partitions) ->
           commit(partitions, id -> demand.startOffsets().getOrDefault(id, 0L));
       case OffsetReset.ByDuration(Duration age) -> {
@@ -92,15 +115,42 @@ final class StartOffsets {
     };
   }
 
+  /**
+   * An HTTP worker is not a Kafka client, so it has no reason to expect Kafka's default, which
+   * skips the jobs that were sent before the first worker.
+   */
+  static Optional<OffsetReset> offsetReset(GroupConfig config, boolean isHttp) {
+    return (isHttp ? config.withKafkaDefaults(false) : config).shareOffsetReset();
+  }
+
+  private Outcome startSafely(TopicStart start) {
+    List<PartitionId> partitions = start.topic.partitionIds();
+    Outcome outcome = commit(partitions, start.use()::safeStart);
+    long skipped =
+        partitions.stream()
+            .mapToLong(id -> start.use().safeStart(id) - start.log(id).start())
+            .sum();
+    if (skipped > 0 && outcome.equals(Acquired.NOTHING)) {
+      context.tell(new GroupNews.SkippedHistory(group.name, start.topic.name(), skipped));
+    }
+    return outcome;
+  }
+
   /** Stores the start offsets of all these partitions, or of none if they do not fit in memory. */
   private Outcome commit(List<PartitionId> partitions, ToLongFunction<PartitionId> start) {
-    long growth = partitions.stream().mapToLong(id -> group.offsets.growth(id, "")).sum();
-    var full = context.capacity.checkMemory(group.name, growth);
+    var full = checkMemory(context, group.name, partitions);
     if (full.isPresent()) {
       return new LimitReached(full.get().message());
     }
     partitions.forEach(id -> group.offsets.commit(context, id, start.applyAsLong(id), 0, ""));
     return Acquired.NOTHING;
+  }
+
+  static Optional<Refused> checkMemory(
+      EventContext context, String group, List<PartitionId> added) {
+    CommittedOffsets offsets = context.table.offsets(group);
+    return context.capacity.checkMemory(
+        group, added.stream().mapToLong(id -> offsets.growth(id, "")).sum());
   }
 
   private List<TopicView> topics(Stream<UUID> ids) {
@@ -109,10 +159,7 @@ final class StartOffsets {
         .toList();
   }
 
-  private List<PartitionId> withoutOffset(TopicView topic) {
-    return IntStream.range(0, topic.partitions())
-        .mapToObj(number -> new PartitionId(topic.id(), number))
-        .filter(id -> group.offsets.get(id).isEmpty())
-        .toList();
+  private boolean lacksOffset(PartitionId id) {
+    return group.offsets.head(id).isEmpty();
   }
 }

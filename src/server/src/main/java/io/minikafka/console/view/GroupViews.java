@@ -437,8 +437,12 @@ public final class GroupViews {
     GroupServiceDeleteResponse validated = delete(request, true);
     return new Dialog("Delete group " + name + "?", Urls.group(name, "lag"))
         .text(
-            "This deletes %s. Its consumers then start where their reset policy says. It cannot be undone."
-                .formatted(Counted.grouped(validated.getOffsetsCount(), "committed offset")))
+            "This deletes %s. %s It cannot be undone."
+                .formatted(
+                    Counted.grouped(validated.getOffsetsCount(), "committed offset"),
+                    validated.getWarningsCount() == 0
+                        ? "Its consumers then start where their reset policy says."
+                        : String.join(" ", validated.getWarningsList())))
         .command(new ShellCommand("group delete", name))
         .carry("offsets", validated.getOffsetsDigest())
         .destroy("Delete group");

@@ -1,6 +1,5 @@
 package io.minikafka.frontend.grpc;
 
-import io.minikafka.admin.v1.ConfiguredGroups;
 import io.minikafka.admin.v1.GroupService;
 import io.minikafka.admin.v1.GroupServiceApplyOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceApplyOffsetResetResponse;
@@ -20,6 +19,8 @@ import io.minikafka.admin.v1.GroupServicePlanOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServicePlanOffsetResetResponse;
 import io.minikafka.admin.v1.GroupServiceRedriveDeadLettersRequest;
 import io.minikafka.admin.v1.GroupServiceRedriveDeadLettersResponse;
+import io.minikafka.admin.v1.GroupServiceStartQueueRequest;
+import io.minikafka.admin.v1.GroupServiceStartQueueResponse;
 import io.minikafka.admin.v1.GroupServiceUndoOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceUndoOffsetResetResponse;
 import io.minikafka.admin.v1.GroupServiceUpdateConfigRequest;
@@ -75,13 +76,8 @@ public class GroupGrpcService implements GroupService {
 
   private Uni<GroupServiceListResponse> listConfigured(Access access) {
     return calls.ask(
-        (controls, _) -> controls.groups().configs().list(),
-        names ->
-            GroupServiceListResponse.newBuilder()
-                .setConfigured(
-                    ConfiguredGroups.newBuilder()
-                        .addAllNames(names.stream().filter(access::seesGroup).toList()))
-                .build());
+        (controls, _) -> controls.groups().configs().listWithQueues(),
+        listed -> GroupChangeMessages.configured(listed, access));
   }
 
   @Override
@@ -128,6 +124,7 @@ public class GroupGrpcService implements GroupService {
         deleted ->
             GroupServiceDeleteResponse.newBuilder()
                 .setOffsetsDigest(deleted.digest())
+                .addAllWarnings(deleted.warnings())
                 .addAllOffsets(
                     GroupChangeMessages.committed(
                         deleted.offsets().stream()
@@ -152,6 +149,7 @@ public class GroupGrpcService implements GroupService {
         deleted ->
             GroupServiceDeleteOffsetsResponse.newBuilder()
                 .setOffsetsDigest(deleted.digest())
+                .addAllWarnings(deleted.warnings())
                 .addAllOffsets(GroupChangeMessages.committed(deleted.offsets()))
                 .build());
   }
@@ -197,6 +195,23 @@ public class GroupGrpcService implements GroupService {
                     request.getForce(),
                     request.getValidateOnly()),
         GroupChangeMessages::undone);
+  }
+
+  @Override
+  public Uni<GroupServiceStartQueueResponse> startQueue(GroupServiceStartQueueRequest request) {
+    return calls.ask(
+        (controls, caller) ->
+            GroupChangeMessages.start(request.getStart())
+                .compose(start ->
+                    controls
+                        .resets()
+                        .startQueue(
+                            caller,
+                            request.getGroup(),
+                            request.getTopic(),
+                            start,
+                            request.getValidateOnly())),
+        GroupChangeMessages::started);
   }
 
   @Override

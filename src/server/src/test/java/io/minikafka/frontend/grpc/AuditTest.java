@@ -11,6 +11,7 @@ import io.minikafka.admin.v1.BrokerServiceGrpc;
 import io.minikafka.admin.v1.GroupServiceApplyOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceDeleteOffsetsRequest;
 import io.minikafka.admin.v1.GroupServiceDeleteRequest;
+import io.minikafka.admin.v1.GroupServiceStartQueueRequest;
 import io.minikafka.admin.v1.GroupServiceUndoOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceUpdateConfigRequest;
 import io.minikafka.admin.v1.LogServiceAppendRequest;
@@ -229,6 +230,17 @@ class AuditTest extends GroupChangesBench {
                         .setValidateOnly(trial)
                         .build()),
             "a-0"));
+    all.put(
+        "GroupService/StartQueue",
+        new Change(
+            trial ->
+                groups.startQueue(
+                    GroupServiceStartQueueRequest.newBuilder()
+                        .setGroup("queue")
+                        .setTopic("b")
+                        .setValidateOnly(trial)
+                        .build()),
+            "b-0 at 0"));
     all.put(
         "GroupService/UpdateConfig",
         new Change(

@@ -241,6 +241,10 @@ public class EveryChangeAuditedIT {
         "group.delete-offsets g ok t-0: 2 → -");
     reset(4, "t-0: - → 4");
     grpc("GroupService Delete", "group:'g'", "group.delete g ok t-0: 4 → -");
+    grpc(
+        "GroupService StartQueue",
+        "group:'q' topic:'t' start:QUEUE_START_EARLIEST",
+        "group.reset q ok t-0: - → 0");
   }
 
   private void reset(int offset, String change) throws Exception {

@@ -35,6 +35,7 @@ import io.minikafka.admin.v1.GroupServiceListDeadLettersRequest;
 import io.minikafka.admin.v1.GroupServiceListRequest;
 import io.minikafka.admin.v1.GroupServicePlanOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceRedriveDeadLettersRequest;
+import io.minikafka.admin.v1.GroupServiceStartQueueRequest;
 import io.minikafka.admin.v1.GroupServiceUndoOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceUpdateConfigRequest;
 import io.minikafka.admin.v1.GroupServiceWatchLagRequest;
@@ -180,6 +181,8 @@ public record GrpcRules(Access access, ControlPlane controls) {
       case GroupServiceDeleteRequest r -> access.check(DELETE, GROUP, r.getGroup());
       case GroupServiceDeleteOffsetsRequest r ->
           access.check(DELETE, GROUP, r.getGroup()).or(() -> read(r.getPartitionsList()));
+      case GroupServiceStartQueueRequest r ->
+          access.check(READ, GROUP, r.getGroup()).or(() -> access.check(READ, TOPIC, r.getTopic()));
       case GroupServiceApplyOffsetResetRequest r ->
           controls.resets().checkApply(access, r.getToken());
       // For these four, the service also checks the topics that it finds through the group.

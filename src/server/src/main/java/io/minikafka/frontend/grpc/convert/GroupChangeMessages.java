@@ -4,14 +4,18 @@ import static io.minikafka.frontend.grpc.convert.BrokerMessages.timestamp;
 
 import com.google.protobuf.Timestamp;
 import io.minikafka.admin.v1.GroupServiceApplyOffsetResetResponse;
+import io.minikafka.admin.v1.GroupServiceListResponse;
 import io.minikafka.admin.v1.GroupServicePlanOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServicePlanOffsetResetResponse;
+import io.minikafka.admin.v1.GroupServiceStartQueueResponse;
 import io.minikafka.admin.v1.GroupServiceUndoOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceUndoOffsetResetResponse;
 import io.minikafka.admin.v1.GroupSetting;
 import io.minikafka.admin.v1.GroupState;
 import io.minikafka.admin.v1.OffsetClamp;
+import io.minikafka.admin.v1.QueueStart;
 import io.minikafka.admin.v1.TopicPartitions;
+import io.minikafka.broker.groups.GroupConfiguration;
 import io.minikafka.broker.offsets.AppliedReset;
 import io.minikafka.broker.offsets.CommittedPartition;
 import io.minikafka.broker.offsets.OffsetPlan;
@@ -21,10 +25,16 @@ import io.minikafka.broker.offsets.PartitionSelection;
 import io.minikafka.broker.offsets.ResetTarget;
 import io.minikafka.broker.offsets.UndoneReset;
 import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.config.GroupConfig.OffsetReset;
 import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.result.GroupSummary;
+import io.minikafka.group.share.StartQueue;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
+import io.minikafka.security.acl.Access;
 import io.minikafka.topic.TopicPrecondition;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Converts changes to groups and their offsets to and from gRPC messages. Stateless. */
@@ -82,6 +92,44 @@ public final class GroupChangeMessages {
         .addAllPartitions(resets(reset.partitions()))
         .setChangedPartitionCount(reset.changed())
         .build();
+  }
+
+  public static Result<Optional<OffsetReset>> start(QueueStart start) {
+    return switch (start) {
+      case QUEUE_START_UNSPECIFIED -> Result.done(Optional.empty());
+      case QUEUE_START_EARLIEST -> Result.done(Optional.of(new OffsetReset.Earliest()));
+      case QUEUE_START_LATEST -> Result.done(Optional.of(new OffsetReset.Latest()));
+      case UNRECOGNIZED -> Result.refused(Refusal.invalid("start", "start has an unknown value"));
+    };
+  }
+
+  public static GroupServiceStartQueueResponse started(StartQueue.Started started) {
+    var response = GroupServiceStartQueueResponse.newBuilder().setWarning(started.warning());
+    started
+        .start()
+        .ifPresent(start ->
+            response.setStart(
+                start instanceof OffsetReset.Latest
+                    ? QueueStart.QUEUE_START_LATEST
+                    : QueueStart.QUEUE_START_EARLIEST));
+    return response.build();
+  }
+
+  public static GroupServiceListResponse configured(
+      GroupConfiguration.Listed listed, Access access) {
+    var response = GroupServiceListResponse.newBuilder();
+    response
+        .getConfiguredBuilder()
+        .addAllNames(listed.configured().stream().filter(access::seesGroup).toList());
+    listed
+        .queues()
+        .forEach((group, topics) -> {
+          List<String> visible = topics.stream().filter(access::seesTopic).toList();
+          if (access.seesGroup(group) && !visible.isEmpty()) {
+            response.addQueuesBuilder().setGroup(group).addAllTopics(visible);
+          }
+        });
+    return response.build();
   }
 
   public static OptionalLong expectedResetAtMs(GroupServiceUndoOffsetResetRequest request) {

@@ -1,0 +1,90 @@
+package io.minikafka.group.share;
+
+import io.minikafka.PartitionId;
+import io.minikafka.group.CommittedOffsets;
+import io.minikafka.group.EventContext;
+import io.minikafka.group.TopicUse;
+import io.minikafka.group.TopicsView.TopicView;
+import io.minikafka.text.Listing;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A topic in which a group may have to start, during one event. The group need not exist. */
+final class TopicStart {
+  private static final int NAMED_OFFSETS = 10;
+
+  final TopicView topic;
+
+  private final EventContext context;
+  private final String group;
+  private final Function<PartitionId, Optional<LogBounds>> logs;
+  private @Nullable TopicUse use;
+
+  TopicStart(
+      EventContext context,
+      String group,
+      TopicView topic,
+      Function<PartitionId, Optional<LogBounds>> logs) {
+    this.context = context;
+    this.group = group;
+    this.topic = topic;
+    this.logs = logs;
+  }
+
+  /** Every HTTP request asks this, so the usual case looks only at the first partition. */
+  boolean isStarted() {
+    CommittedOffsets offsets = context.table.offsets(group);
+    return offsets.head(new PartitionId(topic.id(), 0)).isPresent()
+        || offsets.topicIds().contains(topic.id());
+  }
+
+  LogBounds log(PartitionId partition) {
+    return logs.apply(partition).orElseGet(() -> new LogBounds(0, 0, 0));
+  }
+
+  /** The state at the first call, which looks at every group. */
+  TopicUse use() {
+    if (use == null) {
+      use = new TopicUse(context, group, topic.id(), id -> log(id).start());
+    }
+    return use;
+  }
+
+  boolean isUsed() {
+    return use()
+        .isUsed(topic.partitionIds().stream().map(this::log).anyMatch(at -> at.end() > at.start()));
+  }
+
+  /**
+   * Why an HTTP worker must not start the group here; empty if it may, or the group has started.
+   */
+  Optional<String> whyNotUnasked() {
+    return isStarted()
+            || StartOffsets.offsetReset(context.table.config(group), true).isPresent()
+            || !isUsed()
+        ? Optional.empty()
+        : Optional.of(choice());
+  }
+
+  /**
+   * Names no other group, because the caller may not be allowed to know them. Does not suggest
+   * {@code share.auto.offset.reset}, which outlives the group and would repeat its jobs later.
+   */
+  String choice() {
+    List<String> deletedAt =
+        topic.partitionIds().stream()
+            .flatMap(id -> use().deletedAt(id).map(at -> id.partition() + ":" + at).stream())
+            .toList();
+    String cause =
+        deletedAt.isEmpty()
+            ? "Group '%s' is new to topic '%s', whose jobs may have run in another group. Check the group's name."
+                .formatted(group, topic.name())
+            : "The offsets of group '%s' in topic '%s' were deleted at %s (partition:offset)."
+                .formatted(group, topic.name(), Listing.of(deletedAt, NAMED_OFFSETS));
+    return "%s To run only new jobs: minikafka group reset %s --topic %s --to-latest. Use --to-earliest to run every job, or --to-offset or --to-group to continue elsewhere."
+        // Any other name would need a shell's quotes.
+        .formatted(cause, group.matches("\\w[\\w.:-]*") ? group : "GROUP", topic.name());
+  }
+}
