@@ -91,9 +91,10 @@ public final class Admin implements AutoCloseable {
   }
 
   /**
-   * Asks which hash placed the keys of a topic's newest records. It needs only the right to write.
+   * Asks which hash placed a topic's oldest and newest keys. It needs only the right to write.
    *
-   * @throws ServerException with STORAGE_FAILED if the broker cannot read those records
+   * @throws ServerException with STORAGE_FAILED if the broker cannot read those keys, or with
+   *     INVALID_REQUEST if they show different hashes
    */
   public TopicKeyHash inferKeyHash(String topic) {
     return read(api -> api.inferKeyHash(topic));

@@ -6,7 +6,7 @@ import io.minikafka.codec.Codecs;
 import io.minikafka.codec.Messages;
 import java.util.List;
 
-/** API 14. Tells a producer which hash placed the keys of a topic's newest records. */
+/** API 14. Tells a producer which hash placed a topic's keys. */
 public final class InferKeyHash {
   public record Request(String topic) {}
 

@@ -16,10 +16,10 @@ import io.minikafka.audit.AuditReader;
 import io.minikafka.broker.AuditedCluster;
 import io.minikafka.broker.ClusterAdministration;
 import io.minikafka.broker.ControlPlane;
+import io.minikafka.broker.append.Destinations;
 import io.minikafka.broker.health.Doctor;
 import io.minikafka.broker.health.Finding;
 import io.minikafka.broker.logs.NewRecord;
-import io.minikafka.broker.records.resend.Destination;
 import io.minikafka.broker.records.scan.Location;
 import io.minikafka.broker.topics.LogStart;
 import io.minikafka.broker.topics.TopicHistory;
@@ -37,7 +37,6 @@ import io.minikafka.security.TestAcls;
 import io.minikafka.security.acl.Access;
 import io.minikafka.security.acl.Operation;
 import io.minikafka.security.acl.ResourceType;
-import io.minikafka.serde.ClientHash;
 import io.minikafka.suite.Extended;
 import io.minikafka.suite.Poll;
 import io.minikafka.topic.SettingChange;
@@ -119,7 +118,6 @@ class EngineAuditTest {
     var before = value(controls().topics().describe(AUDIT));
     var topics = controls().topics();
     var record = new NewRecord(Optional.empty(), Optional.empty(), List.of(), OptionalLong.empty());
-    var quota = controls().security().quotas().produce();
     Stream.<CompletableFuture<? extends Result<?>>>of(
             topics.delete(ALICE, AUDIT, false),
             topics.delete(ALICE, before.entry().id()),
@@ -133,18 +131,15 @@ class EngineAuditTest {
                 .logs()
                 .append(
                     ALICE,
-                    AUDIT,
-                    OptionalInt.of(0),
-                    ClientHash.MURMUR2,
+                    Destinations.at(controls().security(), AUDIT, 0),
                     List.of(record),
-                    Durability.FLUSHED,
-                    false),
+                    Durability.FLUSHED),
             controls()
                 .records()
                 .resend(
                     ALICE,
                     new Location(AUDIT, 0, 0),
-                    new Destination(AUDIT, OptionalInt.of(0), false, quota)),
+                    Destinations.at(controls().security(), AUDIT, 0)),
             controls()
                 .groups()
                 .configs()

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.Gauge;
 import io.minikafka.broker.ControlPlane;
+import io.minikafka.broker.append.Destinations;
 import io.minikafka.broker.logs.NewRecord;
 import io.minikafka.broker.logs.Tail;
 import io.minikafka.broker.logs.TailStart;
@@ -28,7 +29,6 @@ import io.minikafka.protocol.Metadata;
 import io.minikafka.protocol.OffsetCommit;
 import io.minikafka.result.Result;
 import io.minikafka.security.acl.Access;
-import io.minikafka.serde.ClientHash;
 import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.io.InputStream;
@@ -221,12 +221,9 @@ class OfflinePartitionTest {
         .logs()
         .append(
             BROKER,
-            "t",
-            OptionalInt.of(partition),
-            ClientHash.FNV1A,
+            Destinations.at(admin().security(), "t", partition, dryRun),
             List.of(record),
-            Durability.FLUSHED,
-            dryRun)
+            Durability.FLUSHED)
         .get();
   }
 

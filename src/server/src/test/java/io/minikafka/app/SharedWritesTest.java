@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.app.process.NodeThreads;
-import io.minikafka.broker.records.resend.Destination;
+import io.minikafka.broker.append.Destinations;
 import io.minikafka.broker.topics.TopicHistory;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.caller.Caller;
@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
@@ -161,9 +160,7 @@ class SharedWritesTest {
         EmbeddedBroker.value(
             SearchRequests.parse(
                 RecordServiceSearchRequest.newBuilder().setTopic("resent").build()));
-    var to =
-        new Destination(
-            "resent", OptionalInt.empty(), false, broker.controls().security().quotas().produce());
+    var to = Destinations.byKey(broker.controls().security(), "resent");
 
     STORAGE.holdAppends();
     var result =

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.broker.records.resend.Destination;
+import io.minikafka.broker.append.Destinations;
 import io.minikafka.broker.records.scan.Location;
 import io.minikafka.caller.Caller;
 import io.minikafka.suite.Interop;
@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32;
@@ -113,9 +112,7 @@ class KeyPartitionsTest extends UndoRig {
   }
 
   private void resend() throws Exception {
-    var to =
-        new Destination(
-            "t", OptionalInt.empty(), false, broker.controls().security().quotas().produce());
+    var to = Destinations.byKey(broker.controls().security(), "t");
     for (var record : records("t-replaced", KEYS.size())) {
       var from = new Location(record.topic(), record.partition(), record.offset());
       orThrow(broker.controls().records().resend(Caller.BROKER, from, to).join());

@@ -13,11 +13,13 @@ import io.minikafka.record.CheckedBatch;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import io.minikafka.topic.Topic;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Validates and appends one connection's batches, for every protocol. Never blocks.
+ * Checks and appends one connection's batches, for Kafka's and the native protocol. Never blocks.
  *
  * <p>After handling requests, the connection's thread must call {@link #endOfBurst} before it does
  * anything else. A partition has one writer at a time, so until that call, other connections'
@@ -39,37 +41,63 @@ public final class Appender {
     burst.drain();
   }
 
+  /** Refuses a topic that only the broker may write. */
+  public static Optional<Refusal> checkTopic(Topic topic) {
+    return topic.isInternal()
+        ? Optional.of(
+            Refusal.of(
+                BrokerError.FORBIDDEN,
+                "Cannot write to internal topic '%s'".formatted(topic.name())))
+        : Optional.empty();
+  }
+
+  /** Refuses a batch by its size, before the work of validating it. */
+  public static Optional<Refusal> checkSize(Partition partition, long bytes) {
+    int maxBytes = partition.settings().maxMessageBytes();
+    return bytes > maxBytes
+        ? Optional.of(
+            Refusal.of(
+                BrokerError.MESSAGE_TOO_LARGE,
+                "batch of %d bytes; max.message.bytes is %d".formatted(bytes, maxBytes)))
+        : Optional.empty();
+  }
+
   /**
-   * Queues a batch on the connection's thread; {@link #endOfBurst} writes it.
+   * Queues a batch that has passed the checks. Call it on the connection's thread; {@link
+   * #endOfBurst} writes it.
+   */
+  public void append(
+      Partition partition, CheckedBatch batch, Durability wanted, Consumer<AppendResult> done) {
+    if (burst.offer(partition, batch, wanted, done) && session.data().writes().isPresent()) {
+      QueuedAppends.pauseUntilWritten(partition, session.peer());
+    }
+    Pressure pressure = partition.pressure();
+    if (pressure.exceeded()) {
+      session.peer().slowDown(pressure);
+    }
+  }
+
+  /**
+   * Checks, parses and queues a native batch.
    *
    * @param epoch the log epoch that the client expects; 0 skips the check
    * @param bytes the size to compare with max.message.bytes
-   * @param check parses the batch; called only once the cheap checks have passed
+   * @param parse called only once the cheap checks have passed
    */
   public void append(
       Result<Target> located,
       int epoch,
       long bytes,
-      Supplier<BatchCheck> check,
-      Durability durability,
+      Supplier<BatchCheck> parse,
+      Durability wanted,
       Consumer<Reply<Appended>> done) {
     switch (located.flatMap(target -> writable(target, epoch, bytes))) {
       case Result.Refused<Partition>(Refusal refusal) -> done.accept(Reply.failure(refusal));
       case Result.Done<Partition>(Partition partition) -> {
-        switch (check.get()) {
+        switch (parse.get()) {
           case BatchCheck.Refused(String reason) ->
               done.accept(Reply.failure(BrokerError.CORRUPT_MESSAGE, reason));
-
-          case CheckedBatch batch -> {
-            boolean drained = burst.offer(partition, batch, durability, r -> done.accept(reply(r)));
-            if (drained && session.data().writes().isPresent()) {
-              QueuedAppends.pauseUntilWritten(partition, session.peer());
-            }
-            Pressure pressure = partition.pressure();
-            if (pressure.exceeded()) {
-              session.peer().slowDown(pressure);
-            }
-          }
+          case CheckedBatch batch -> append(partition, batch, wanted, r -> done.accept(reply(r)));
         }
       }
     }
@@ -77,16 +105,9 @@ public final class Appender {
 
   private static Result<Partition> writable(Target target, int epoch, long bytes) {
     Partition partition = target.partition();
-    if (target.topic().isInternal()) {
-      return Result.refused(
-          BrokerError.FORBIDDEN,
-          "Cannot write to internal topic '%s'".formatted(target.topic().name()));
-    }
-    int maxBytes = partition.settings().maxMessageBytes();
-    if (bytes > maxBytes) {
-      return Result.refused(
-          BrokerError.MESSAGE_TOO_LARGE,
-          "batch of %d bytes; max.message.bytes is %d".formatted(bytes, maxBytes));
+    Optional<Refusal> refusal = checkTopic(target.topic()).or(() -> checkSize(partition, bytes));
+    if (refusal.isPresent()) {
+      return Result.refused(refusal.get());
     }
     if (epoch != 0 && epoch != partition.snapshot().epoch()) {
       return Result.refused(
@@ -98,7 +119,7 @@ public final class Appender {
     return Result.done(partition);
   }
 
-  public static Reply<Appended> reply(AppendResult result) {
+  private static Reply<Appended> reply(AppendResult result) {
     return switch (result) {
       case Appended done -> Reply.answer(done);
       case AppendResult.Refused(var why) -> Reply.failure(why);

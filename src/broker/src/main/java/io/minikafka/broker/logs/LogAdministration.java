@@ -8,10 +8,13 @@ import io.minikafka.audit.AuditAction;
 import io.minikafka.broker.api.FairLimit;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.api.Paging;
+import io.minikafka.broker.append.AppendedRecord;
+import io.minikafka.broker.append.Destination;
+import io.minikafka.broker.append.RecordAppender;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.fetch.ParkedFetches;
-import io.minikafka.broker.records.resend.AppendedRecord;
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.broker.records.scan.TailItem;
 import io.minikafka.caller.Caller;
 import io.minikafka.coordinator.Coordinator;
@@ -23,9 +26,8 @@ import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.SegmentDescription;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
+import io.minikafka.result.Refusal.FieldError;
 import io.minikafka.result.Result;
-import io.minikafka.serde.ClientHash;
-import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicPrecondition;
 import io.minikafka.topic.Topics;
 import java.io.IOException;
@@ -37,7 +39,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
-import java.util.function.Function;
 
 /**
  * Everything an operator can ask about the logs of partitions, one method each.
@@ -55,6 +56,8 @@ public final class LogAdministration {
   /** Tails at once. */
   static final int MAX_TAILS = 20;
 
+  private static final int MAX_APPENDED_RECORDS = 100;
+
   private static final System.Logger LOG = System.getLogger(LogAdministration.class.getName());
 
   private final Locator targets;
@@ -62,8 +65,6 @@ public final class LogAdministration {
 
   /** Runs what may wait for the bucket. */
   private final Executor reader;
-
-  private final RecordAppends appends;
 
   private final Topics topics;
   private final Runnable onBackup;
@@ -107,7 +108,6 @@ public final class LogAdministration {
     this.dependencies = dependencies;
     this.worker = dependencies.worker;
     this.reader = topics.coldReader().orElse(worker);
-    this.appends = new RecordAppends(dependencies.wallClock);
     this.repairs =
         new LogRepairs(topics, dependencies.parkedFetches, dependencies.coordinator, reader);
   }
@@ -284,56 +284,64 @@ public final class LogAdministration {
   }
 
   /**
-   * Appends a few records.
+   * Appends a few records, with one batch for each partition.
    *
-   * @param partition empty if the keys decide
-   * @return one for each record, in their order; refused if none of them was appended
+   * @return one outcome for each record, in their order; refused if none of them was appended
    */
   public CompletableFuture<Result<List<AppendedRecord>>> append(
-      Caller caller,
-      String topic,
-      OptionalInt partition,
-      ClientHash partitioner,
-      List<NewRecord> records,
-      Durability wanted,
-      boolean validateOnly) {
+      Caller caller, Destination to, List<NewRecord> records, Durability wanted) {
     return dependencies.audit.change(
         caller,
         AuditAction.RECORDS_APPEND,
-        topic,
-        validateOnly,
+        to.topic(),
+        to.validateOnly(),
         change ->
-            onTopic(
-                topic,
-                found -> {
-                  if (found.isInternal()) {
-                    return now(
-                        Result.refused(
-                            BrokerError.FORBIDDEN,
-                            "topic '%s' is internal and cannot be written".formatted(topic)));
-                  }
-                  if (partition.isPresent()
-                      && Locator.in(found, partition.getAsInt())
-                          instanceof Result.Refused<Target>(Refusal refusal)) {
-                    return now(Result.refused(refusal));
-                  }
-                  CompletableFuture<Result<List<AppendedRecord>>> answer =
-                      appends.append(found, partition, partitioner, records, wanted, validateOnly);
-                  return validateOnly
-                      ? answer
-                      : answer
-                          .whenComplete((result, _) -> reportAppend(caller, found, result, change))
-                          .copy();
-                }));
+            RecordAppender.begin(targets, caller, to)
+                .flatMap(appender -> addAll(appender, records))
+                .compose(appender ->
+                    appender
+                        .append(wanted, RecordAppender.HEAP)
+                        .thenApply(outcomes -> reportAppend(caller, to, outcomes, change))
+                        .copy()));
   }
 
-  private static void reportAppend(
-      Caller caller, Topic topic, Result<List<AppendedRecord>> result, Audit.Change change) {
-    if (result instanceof Result.Done<List<AppendedRecord>>(List<AppendedRecord> all)) {
-      long done = all.stream().filter(AppendedRecord.Done.class::isInstance).count();
-      change.applied(event -> event.detail("records", done));
-      log(caller, "%s appended to topic '%s'".formatted(Counted.of(done, "record"), topic.name()));
+  private Result<RecordAppender> addAll(RecordAppender appender, List<NewRecord> records) {
+    if (records.isEmpty() || records.size() > MAX_APPENDED_RECORDS) {
+      return refusedRecords(
+          BrokerError.INVALID_REQUEST,
+          "record count is %d, must be 1 to %d".formatted(records.size(), MAX_APPENDED_RECORDS));
     }
+    for (int i = 0; i < records.size(); i++) {
+      RawRecord record = records.get(i).raw(dependencies.wallClock.millis());
+      Optional<Refusal> why = appender.add(record, record.toBatch(RecordAppender.HEAP));
+      if (why.isPresent()) {
+        String which = records.size() > 1 ? "records[%d]: ".formatted(i) : "";
+        return refusedRecords(why.get().error(), which + why.get().message());
+      }
+    }
+    return appender.isSplit()
+        ? refusedRecords(
+            BrokerError.MESSAGE_TOO_LARGE, "the records of one partition exceed max.message.bytes")
+        : Result.done(appender);
+  }
+
+  private static <T> Result<T> refusedRecords(BrokerError error, String message) {
+    return switch (error) {
+      case MESSAGE_TOO_LARGE, INVALID_REQUEST, KEY_REQUIRED, SCHEMA_NOT_REGISTERED ->
+          Result.refused(Refusal.ofFields(error, List.of(new FieldError("records", message))));
+      default -> Result.refused(error, message);
+    };
+  }
+
+  private static Result<List<AppendedRecord>> reportAppend(
+      Caller caller, Destination to, List<AppendedRecord> outcomes, Audit.Change change) {
+    long done = outcomes.stream().filter(AppendedRecord.Done.class::isInstance).count();
+    if (done == 0) {
+      return outcomes.getFirst().toResult().map(_ -> outcomes);
+    }
+    change.applied(event -> event.detail("records", done));
+    log(caller, "%s appended to topic '%s'".formatted(Counted.of(done, "record"), to.topic()));
+    return Result.done(outcomes);
   }
 
   /**
@@ -375,11 +383,6 @@ public final class LogAdministration {
                   : now.isOffline() ? now.offline() : "the partition was closed";
           return new FlushedPartition(target.topic().name(), target.number(), now.durable(), error);
         });
-  }
-
-  private <T> CompletableFuture<Result<T>> onTopic(
-      String name, Function<Topic, CompletableFuture<Result<T>>> question) {
-    return targets.topic(name).compose(question);
   }
 
   private static void log(Caller caller, String what) {

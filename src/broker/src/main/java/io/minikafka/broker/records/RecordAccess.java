@@ -5,12 +5,11 @@ import io.minikafka.audit.Audit;
 import io.minikafka.audit.AuditAction;
 import io.minikafka.broker.api.FairLimit;
 import io.minikafka.broker.api.Feed;
+import io.minikafka.broker.append.AppendedRecord;
+import io.minikafka.broker.append.Destination;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.match.TimeLimit;
-import io.minikafka.broker.records.keys.KeyPlacement;
-import io.minikafka.broker.records.keys.KeySample;
-import io.minikafka.broker.records.resend.AppendedRecord;
-import io.minikafka.broker.records.resend.Destination;
+import io.minikafka.broker.records.keys.TopicKeys;
 import io.minikafka.broker.records.resend.JobCopyRules;
 import io.minikafka.broker.records.resend.RecordResender;
 import io.minikafka.broker.records.resend.ResentMatches;
@@ -262,10 +261,11 @@ public final class RecordAccess {
                 change));
   }
 
-  /** Finds out which hashes placed a topic's newest keys. Refused if those cannot be read. */
-  public CompletableFuture<Result<KeySample>> sampleKeys(String topic) {
+  /** Runs {@link TopicKeys#sample} on the search threads. */
+  public CompletableFuture<Result<TopicKeys>> sampleKeys(String topic, boolean mayDownload) {
     return CompletableFuture.supplyAsync(
-        () -> locator.topic(topic).flatMap(KeyPlacement::sample), dependencies.executor);
+        () -> locator.topic(topic).map(found -> TopicKeys.sample(found, mayDownload)),
+        dependencies.executor);
   }
 
   private ShownRecord shown(Caller caller, Display display, String topic) {

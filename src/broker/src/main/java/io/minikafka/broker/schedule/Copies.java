@@ -1,13 +1,13 @@
 package io.minikafka.broker.schedule;
 
 import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.records.keys.TopicKeys;
 import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.broker.records.scan.RecordScan;
 import io.minikafka.broker.schedule.Window.Job;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.PartitionStore;
-import io.minikafka.record.Partitioner;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
@@ -95,7 +95,7 @@ final class Copies {
     ByteBuffer entry = arena.allocate(job.bytes()).asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
     record.writeEntry(entry);
     byte[] key = Bytes.of(Objects.requireNonNull(record.key())).toArray();
-    int partition = Partitioner.MURMUR2.partition(key, target.partitions().size());
+    int partition = TopicKeys.DEFAULT.partition(key, target.partitions().size());
     ready.add(new Copy(job, partition, entry.flip()));
   }
 

@@ -3,7 +3,6 @@ package io.minikafka.cli.command;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import com.google.rpc.BadRequest;
 import com.google.rpc.ErrorInfo;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -76,13 +75,6 @@ public final class CallFailedException extends IOException {
     return reason.equals(ofReason) && getCause() instanceof StatusRuntimeException cause
         ? new CallFailedException(getMessage() + "; " + hint, reason, cause)
         : this;
-  }
-
-  /** Whether the broker names this field of the request as a cause. */
-  public boolean isAbout(String field) {
-    return getCause() instanceof StatusRuntimeException cause
-        && detail(cause, BadRequest.getDefaultInstance()).getFieldViolationsList().stream()
-            .anyMatch(violation -> violation.getField().equals(field));
   }
 
   /** The same, after words that say where it happened. */

@@ -3,6 +3,7 @@ package io.minikafka.cli.consume;
 import io.minikafka.admin.v1.RecordServiceResendRequest;
 import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.cli.command.AdminOption;
+import io.minikafka.cli.option.PartitionerOption;
 import io.minikafka.cli.output.JsonObject;
 import io.minikafka.cli.recordjson.RangeList;
 import io.minikafka.cli.recordjson.ResendRun;
@@ -11,6 +12,7 @@ import java.io.PrintWriter;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
@@ -22,6 +24,8 @@ final class ResendOption {
       description =
           "Append an exact copy of each result to this topic instead of printing it, and report how many were sent.")
   @Nullable String topic;
+
+  @Mixin PartitionerOption partitioner;
 
   private volatile boolean interrupted;
 
@@ -43,7 +47,11 @@ final class ResendOption {
     String to = Objects.requireNonNull(topic);
     var run =
         new ResendRun(
-            RecordServiceResendRequest.newBuilder().setTopic(to).setSearch(search).build());
+            RecordServiceResendRequest.newBuilder()
+                .setTopic(to)
+                .setPartitioner(partitioner.overGrpc())
+                .setSearch(search)
+                .build());
     Thread hook = new Thread(this::interrupt, "interrupted");
     Runtime.getRuntime().addShutdownHook(hook);
     try {

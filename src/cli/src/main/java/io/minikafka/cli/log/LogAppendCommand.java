@@ -1,16 +1,10 @@
 package io.minikafka.cli.log;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.protobuf.ByteString;
 import io.minikafka.admin.v1.AppendRecord;
 import io.minikafka.admin.v1.AppendedRecord;
 import io.minikafka.admin.v1.LogServiceAppendRequest;
-import io.minikafka.admin.v1.LogServiceAppendResponse;
-import io.minikafka.admin.v1.Partitioner;
 import io.minikafka.admin.v1.RecordHeader;
-import io.minikafka.admin.v1.TopicServiceDescribeRequest;
-import io.minikafka.cli.command.CallFailedException;
 import io.minikafka.cli.command.ChangeCommand;
 import io.minikafka.cli.option.KeyValues;
 import io.minikafka.cli.option.PartitionerOption;
@@ -18,7 +12,6 @@ import io.minikafka.cli.option.WantedDurability;
 import io.minikafka.cli.option.WholeNumber;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.JsonObject;
-import io.minikafka.serde.ClientHash;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -89,33 +82,17 @@ final class LogAppendCommand extends ChangeCommand {
             .setTopic(topic)
             .addRecords(appended())
             .setDurability(durability.overGrpc())
+            .setPartitioner(partitioner.overGrpc())
+            .setFollowTopicHash(partitioner.value == null)
             .setValidateOnly(dryRun);
     if (partition != null) {
       request.setPartition(partition);
-    } else if (partitioner.value == null) {
-      request.setFollowTopicHash(true);
-    } else if (partitioner.value == ClientHash.MURMUR2) {
-      request.setPartitioner(Partitioner.PARTITIONER_MURMUR2);
-    } else if (key != null && partitioner.value != ClientHash.FNV1A) {
-      // The API has only those two hashes.
-      var describe = TopicServiceDescribeRequest.newBuilder().setName(topic).build();
-      int count = admin.call(stub -> stub.describe(describe)).getTopic().getPartitionCount();
-      request.setPartition(partitioner.value.partition(key.getBytes(UTF_8), count));
     }
-    for (AppendedRecord appended : append(request.build()).getRecordsList()) {
+    for (AppendedRecord appended :
+        admin.logs(stub -> stub.append(request.build())).getRecordsList()) {
       print(appended);
     }
     return 0;
-  }
-
-  private LogServiceAppendResponse append(LogServiceAppendRequest request) throws IOException {
-    try {
-      return admin.logs(stub -> stub.append(request));
-    } catch (CallFailedException e) {
-      throw request.getFollowTopicHash() && e.isAbout("partition")
-          ? e.hint(e.reason(), "choose with --partitioner, or give PARTITION")
-          : e;
-    }
   }
 
   private AppendRecord appended() {

@@ -1,5 +1,6 @@
 package io.minikafka.cli.option;
 
+import io.minikafka.admin.v1.Partitioner;
 import io.minikafka.serde.ClientHash;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -13,8 +14,17 @@ public final class PartitionerOption {
       paramLabel = "HASH",
       completionCandidates = Names.class,
       description =
-          "Key hash: fnv1a, murmur2 (Kafka's Java client), crc32 (librdkafka, kcat) or sarama. Default: the one that the topic's newest records show, or else fnv1a.")
+          "Key hash: murmur2 (Kafka's Java client), crc32 (librdkafka, kcat), fnv1a (the native client) or sarama. Default: the one that the topic's keys show, or else murmur2.")
   public @Nullable ClientHash value;
+
+  public Partitioner overGrpc() {
+    return overGrpc(value);
+  }
+
+  /** Null leaves the choice to the broker. */
+  public static Partitioner overGrpc(@Nullable ClientHash hash) {
+    return Partitioner.valueOf("PARTITIONER_" + (hash == null ? "UNSPECIFIED" : hash.name()));
+  }
 
   static final class Names implements Iterable<String> {
     @Override

@@ -17,7 +17,6 @@ import io.minikafka.client.Producer;
 import io.minikafka.client.ProducerRecord;
 import io.minikafka.client.ProducerSettings;
 import io.minikafka.record.Header;
-import io.minikafka.serde.ClientHash;
 import io.minikafka.text.TextInput;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -172,7 +171,7 @@ public final class ProduceCommand extends BaseCommand implements Change {
   private final ProduceOutcome outcome = new ProduceOutcome();
 
   /** Null until a record needs it, so that input without keys never asks the broker. */
-  private @Nullable ClientHash keyHash;
+  private @Nullable TopicHash keyHash;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -307,10 +306,11 @@ public final class ProduceCommand extends BaseCommand implements Change {
     if (keyHash == null) {
       keyHash =
           partitioner.value != null
-              ? partitioner.value
+              ? TopicHash.of(partitioner.value)
               : TopicHash.infer(topic, count, broker.settings(), err());
     }
-    return record.inPartition(keyHash.partition(record.key().get(), count));
+    return record.inPartition(
+        keyHash.partition(record.key().get(), record.value().isEmpty(), count));
   }
 
   /** Records that are typed, or come slowly, must not wait for a full batch. */

@@ -13,20 +13,34 @@ import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the broker which hash placed a topic's newest keys, and warns if they leave a doubt. */
-final class TopicHash {
-  private static final ClientHash DEFAULT = ClientHash.FNV1A;
+/**
+ * The hash that places a run's keys.
+ *
+ * @param tombstoneRisk why a tombstone may miss its key; empty if nothing suggests that
+ */
+record TopicHash(ClientHash hash, Optional<String> tombstoneRisk) {
   private static final String ADVICE = "Choose with --partitioner or --partition";
 
-  private TopicHash() {}
+  static TopicHash of(ClientHash hash) {
+    return new TopicHash(hash, Optional.empty());
+  }
+
+  int partition(byte[] key, boolean isTombstone, int partitionCount) throws IOException {
+    if (isTombstone && tombstoneRisk.isPresent()) {
+      throw refusal("a tombstone may miss its key, because " + tombstoneRisk.get());
+    }
+    return hash.partition(key, partitionCount);
+  }
 
   /**
+   * Asks the broker, and warns if the topic's recent keys leave a doubt.
+   *
    * @throws IOException if the broker cannot tell, because a guess would misplace keys
    */
-  static ClientHash infer(String topic, int partitionCount, ClientSettings client, PrintWriter err)
+  static TopicHash infer(String topic, int partitionCount, ClientSettings client, PrintWriter err)
       throws IOException {
     if (partitionCount == 1) {
-      return DEFAULT;
+      return of(ClientHash.MURMUR2);
     }
     TopicKeyHash keys;
     try (Admin admin = Admin.open(client)) {
@@ -45,23 +59,26 @@ final class TopicHash {
             .filter(known -> known.label().equals(keys.hash()))
             .findFirst()
             .orElseThrow(() -> refusal("this command does not have the hash " + keys.hash()));
-    doubt(topic, keys)
-        .ifPresent(doubt ->
-            err.println("warning: %s; using %s. %s".formatted(doubt, keys.hash(), ADVICE)));
-    return hash;
+    Optional<String> doubt = doubt(topic, keys, hash);
+    doubt.ifPresent(
+        why -> err.println("warning: %s; using %s. %s".formatted(why, keys.hash(), ADVICE)));
+    // HTTP and schedules write with murmur2 whatever the topic's hash, so the stray keys may be
+    // theirs.
+    return new TopicHash(
+        hash, doubt.filter(_ -> keys.misplacedKeys() > 0 && hash != ClientHash.MURMUR2));
   }
 
   private static IOException refusal(@Nullable String reason) {
     return new IOException("cannot partition by key: %s. %s".formatted(reason, ADVICE));
   }
 
-  private static Optional<String> doubt(String topic, TopicKeyHash keys) {
+  private static Optional<String> doubt(String topic, TopicKeyHash keys, ClientHash hash) {
     if (keys.misplacedKeys() > 0) {
       return Optional.of(
           "%d of %d recent keys of %s are not where %s puts them"
               .formatted(keys.misplacedKeys(), keys.sampledKeys(), topic, keys.hash()));
     }
-    return keys.hash().equals(DEFAULT.label()) || keys.fitting().size() == 1
+    return hash == ClientHash.MURMUR2 || hash == ClientHash.FNV1A || keys.fitting().size() <= 1
         ? Optional.empty()
         : Optional.of(
             "the recent keys of %s fit %s".formatted(topic, String.join(" and ", keys.fitting())));

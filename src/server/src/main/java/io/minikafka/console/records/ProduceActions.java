@@ -3,10 +3,12 @@ package io.minikafka.console.records;
 import io.grpc.StatusRuntimeException;
 import io.minikafka.admin.v1.AppendedRecord;
 import io.minikafka.admin.v1.FoundRecord;
+import io.minikafka.admin.v1.Partitioner;
 import io.minikafka.admin.v1.RecordLocation;
 import io.minikafka.admin.v1.RecordServiceGrpc;
 import io.minikafka.admin.v1.RecordServiceProduceRequest;
 import io.minikafka.admin.v1.RecordServiceProduceResponse;
+import io.minikafka.cli.option.PartitionerOption;
 import io.minikafka.console.http.Problem;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Alert;
@@ -19,6 +21,7 @@ import io.minikafka.console.ui.Url;
 import io.minikafka.console.view.ScheduleViews;
 import io.minikafka.console.view.TopicViews;
 import io.minikafka.console.view.Urls;
+import io.minikafka.serde.ClientHash;
 import io.minikafka.serde.DeadLetters;
 import io.minikafka.serde.Role;
 import java.util.List;
@@ -67,7 +70,8 @@ final class ProduceActions {
         .add(
             Field.text("to-partition", "Partition")
                 .suggesting(original.isPresent() && origin.isEmpty() ? "Same" : "By key")
-                .explained(original.isPresent() && origin.isEmpty() ? SAME_PARTITION : ""));
+                .explained(original.isPresent() && origin.isEmpty() ? SAME_PARTITION : ""))
+        .add(partitionerField());
     if (valueSchema.hasRegistry()) {
       Stream.of(key, value).flatMap(input -> input.subjectFields().stream()).forEach(dialog::add);
     }
@@ -120,6 +124,23 @@ final class ProduceActions {
     return whyNotRescheduled(request)
         .map(field::explained)
         .orElseGet(() -> field.filledWith(request.name()));
+  }
+
+  static Field partitionerField() {
+    Field select = Field.select("partitioner", "Partitioner").option("", "As the topic's keys");
+    for (ClientHash hash : ClientHash.values()) {
+      select.option(hash.label(), hash.label() + " (" + hash.clients + ")");
+    }
+    return select;
+  }
+
+  static Partitioner partitioner(Request request) {
+    String label = request.field("partitioner");
+    var hash = Stream.of(ClientHash.values()).filter(one -> one.label().equals(label)).findAny();
+    if (hash.isEmpty() && !label.isEmpty()) {
+      throw Request.invalid("Choose a partitioner from the list.");
+    }
+    return PartitionerOption.overGrpc(hash.orElse(null));
   }
 
   /** Only a job that waits can be copied within its schedule. */
@@ -196,6 +217,7 @@ final class ProduceActions {
         .add(
             Field.text("to-partition", "Partition")
                 .explained("By default it keeps its partition; in another topic its key decides."))
+        .add(partitionerField())
         .carry(Dialog.TOPIC_ID, topicId)
         .submit("Resend");
   }
@@ -211,7 +233,8 @@ final class ProduceActions {
   private static RecordServiceProduceRequest.Builder to(Request request) {
     var produce =
         RecordServiceProduceRequest.newBuilder()
-            .setFollowTopicHash(true)
+            .setPartitioner(partitioner(request))
+            .setFollowTopicHash(request.field("partitioner").isEmpty())
             .setTopic(request.form().getOrDefault("to-topic", request.name()).strip());
     if (!request.field("to-partition").isBlank()) {
       produce.setPartition(Request.smallNumber("The partition", request.field("to-partition")));

@@ -66,6 +66,7 @@ final class ResendActions {
             Field.text("to-partition", "Partition")
                 .explained(
                     "By default each keeps its partition; in another topic its key decides."))
+        .add(ProduceActions.partitionerField())
         .submit("Review");
   }
 
@@ -81,6 +82,7 @@ final class ResendActions {
     var resend =
         RecordServiceResendRequest.newBuilder()
             .setTopic(request.field("to-topic").strip())
+            .setPartitioner(ProduceActions.partitioner(request))
             .setSearch(search);
     if (!request.field("to-partition").isBlank()) {
       resend.setPartition(Request.smallNumber("The partition", request.field("to-partition")));

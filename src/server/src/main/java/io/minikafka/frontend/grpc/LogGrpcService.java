@@ -72,7 +72,7 @@ public class LogGrpcService implements LogService {
   @Override
   public Uni<LogServiceAppendResponse> append(LogServiceAppendRequest request) {
     return calls.ask(
-        (controls, caller) -> AppendCalls.appendWithinQuota(controls, caller, request),
+        (controls, caller) -> AppendCalls.append(controls, caller, request),
         records ->
             LogServiceAppendResponse.newBuilder()
                 .addAllRecords(records.stream().map(LogMessages::appended).toList())

@@ -17,8 +17,9 @@ import io.minikafka.admin.v1.RecordServiceResendResponse;
 import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.admin.v1.RecordServiceSearchResponse;
 import io.minikafka.broker.ControlPlane;
-import io.minikafka.broker.records.resend.AppendedRecord;
-import io.minikafka.broker.records.resend.Destination;
+import io.minikafka.broker.append.AppendedRecord;
+import io.minikafka.broker.append.Destination;
+import io.minikafka.broker.records.keys.KeyPlacement;
 import io.minikafka.broker.records.resend.ResentMatches;
 import io.minikafka.broker.records.scan.Location;
 import io.minikafka.broker.schema.RecordEncoder;
@@ -157,14 +158,17 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
         LogServiceAppendRequest.newBuilder()
             .setTopic(request.getTopic())
             .addRecords(record)
-            .setPartitioner(Partitioner.PARTITIONER_MURMUR2)
+            .setPartitionerValue(
+                request.getPartitionerValue() == 0
+                    ? Partitioner.PARTITIONER_MURMUR2_VALUE
+                    : request.getPartitionerValue())
             .setFollowTopicHash(request.getFollowTopicHash())
             .setValidateOnly(request.getValidateOnly());
     if (request.hasPartition()) {
       append.setPartition(request.getPartition());
     }
     return Futures.map(
-        AppendCalls.appendWithinQuota(controls, caller, append.build()),
+        AppendCalls.append(controls, caller, append.build()),
         done ->
             response(
                 done.getFirst(),
@@ -197,9 +201,10 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
             request.getTopic(),
             request.hasPartition(),
             request.getPartition(),
+            request.getPartitioner(),
             request.getValidateOnly());
     return Futures.map(
-        AppendCalls.withinQuota(quota(), caller, () -> controls.records().resend(caller, from, to)),
+        to.compose(valid -> controls.records().resend(caller, from, valid)),
         done -> response(done, List.of()));
   }
 
@@ -228,15 +233,13 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
             request.getTopic(),
             request.hasPartition(),
             request.getPartition(),
+            request.getPartitioner(),
             request.getValidateOnly());
     return Futures.map(
-        AppendCalls.withinQuota(
-            quota(),
-            caller,
-            () ->
-                SearchRequests.parse(search.build())
-                    .compose(
-                        parsed -> controls.records().resendMatches(caller, parsed, expected, to))),
+        to.compose(valid ->
+            SearchRequests.parse(search.build())
+                .compose(
+                    parsed -> controls.records().resendMatches(caller, parsed, expected, valid))),
         ProduceCalls::response);
   }
 
@@ -251,13 +254,12 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
         .build();
   }
 
-  private Destination destination(String topic, boolean fixed, int partition, boolean trial) {
-    return new Destination(
-        topic, fixed ? OptionalInt.of(partition) : OptionalInt.empty(), trial, quota());
-  }
-
-  private Throttle quota() {
-    return controls.security().quotas().produce();
+  private Result<Destination> destination(
+      String topic, boolean fixed, int partition, Partitioner partitioner, boolean trial) {
+    OptionalInt number = fixed ? OptionalInt.of(partition) : OptionalInt.empty();
+    Throttle quota = controls.security().quotas().produce();
+    return AppendCalls.placement(partitioner, KeyPlacement.sampling())
+        .map(keys -> new Destination(topic, number, keys, trial, quota));
   }
 
   private static <T> CompletableFuture<Result<T>> invalid(String field, String message) {

@@ -3,6 +3,7 @@ package io.minikafka.frontend.jobs;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.jobs.JobQueues;
+import io.minikafka.broker.records.RecordAccess;
 import io.minikafka.caller.Caller;
 import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.frontend.http.CallAdmission;
@@ -102,6 +103,10 @@ final class JobCall extends HttpCall<JobError> {
 
   JobQueues queues() {
     return new JobQueues(Objects.requireNonNull(server).sessions());
+  }
+
+  RecordAccess records() {
+    return controls().records();
   }
 
   NetMemory memory() {

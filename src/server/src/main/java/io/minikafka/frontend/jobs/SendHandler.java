@@ -1,29 +1,27 @@
 package io.minikafka.frontend.jobs;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.minikafka.broker.append.AppendedRecord;
+import io.minikafka.broker.append.Destination;
+import io.minikafka.broker.append.RecordAppender;
+import io.minikafka.broker.records.keys.KeyPlacement;
+import io.minikafka.broker.records.keys.TopicKeys;
 import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.codec.Bytes;
 import io.minikafka.net.http.HttpSettings;
-import io.minikafka.partition.AppendResult;
-import io.minikafka.partition.AppendResult.Appended;
 import io.minikafka.partition.Durability;
-import io.minikafka.partition.Partition;
-import io.minikafka.record.BatchCheck;
-import io.minikafka.record.CheckedBatch;
 import io.minikafka.record.Header;
+import io.minikafka.result.Refusal;
 import io.minikafka.security.acl.Operation;
 import io.minikafka.security.acl.ResourceType;
-import io.minikafka.serde.ClientHash;
+import io.minikafka.security.quota.Throttle;
 import io.minikafka.text.Times;
 import io.minikafka.topic.Topic;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.OptionalInt;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 /**
@@ -38,9 +36,6 @@ final class SendHandler {
   private final InstantSource clock;
   private final Semaphore waitingBodies = new Semaphore(RequestBody.MAX_WAITING);
 
-  /** Spreads the records without a key over the partitions. */
-  private final AtomicInteger turn = new AtomicInteger();
-
   SendHandler(HttpSettings settings, InstantSource clock) {
     // The client should get an error before the port closes its connection.
     this.bodyTimeoutMs = Math.max(1, settings.requestTimeoutMs() * 4 / 5);
@@ -48,8 +43,19 @@ final class SendHandler {
   }
 
   void handle(JobCall call) {
-    var _ = writableTopic(call);
+    KeyPlacement keys = KeyPlacement.always(TopicKeys.DEFAULT);
+    Topic topic = begin(call, keys).topic();
     RawRecord head = withoutValue(call);
+    if (isNull(call.parameters()) && head.key() != null && topic.partitions().size() > 1) {
+      call.await(
+          call.records().sampleKeys(topic.name(), false),
+          sample -> read(call, head, JobError.orThrow(sample).keepingDefault()));
+    } else {
+      read(call, head, keys);
+    }
+  }
+
+  private void read(JobCall call, RawRecord head, KeyPlacement keys) {
     boolean isNull = isNull(call.parameters());
     var body = new RequestBody(call, head.entryBytes(), waitingBodies);
     body.read(
@@ -60,24 +66,25 @@ final class SendHandler {
           }
           var record =
               new RawRecord(head.timestamp(), head.key(), isNull ? null : value, head.headers());
-          append(call, record, body);
+          // The login, the ACLs or the topic may have changed while the body arrived.
+          append(call, begin(call, keys), record, body);
         });
   }
 
-  private static Topic writableTopic(JobCall call) {
+  private static RecordAppender begin(JobCall call, KeyPlacement keys) {
     String name = call.variable("topic");
     call.authorize(Operation.WRITE, ResourceType.TOPIC, name);
-    Topic topic = JobError.orThrow(call.data().locator().topic(name));
-    if (topic.isInternal()) {
-      throw new JobError(403, "Cannot write to internal topic '%s'".formatted(name));
-    }
-    if (hasDueTime(call) && !isSchedule(topic)) {
+    Throttle quota = call.data().security().quotas().produce();
+    // Unlike the appender's refusal, this one has a Retry-After header.
+    call.checkQuota(quota, "produce");
+    var to = new Destination(name, OptionalInt.empty(), keys, false, quota);
+    var appender = JobError.orThrow(RecordAppender.begin(call.data().locator(), call.caller(), to));
+    if (hasDueTime(call) && !isSchedule(appender.topic())) {
       throw JobError.badRequest(
           "Topic '%s' is not a schedule, so it would deliver the job at once; 'at' needs a topic with schedule.target.topic"
               .formatted(name));
     }
-    call.checkQuota(call.data().security().quotas().produce(), "produce");
-    return topic;
+    return appender;
   }
 
   private static boolean hasDueTime(JobCall call) {
@@ -97,11 +104,7 @@ final class SendHandler {
             parameters.text("at").map(this::dueTimestamp).orElseGet(clock::millis),
             parameters.bytes("key").map(Bytes::buffer).orElse(null),
             null,
-            visitor ->
-                headers.forEach(header ->
-                    visitor.visit(
-                        UTF_8.encode(header.key()),
-                        header.value().map(Bytes::buffer).orElse(null))));
+            RawRecord.Headers.of(headers));
     // Measured as in a response, so that a worker gets all that was sent.
     if (JobHeaders.ofRecord(record).contains(JobHeaders.TRUNCATED)) {
       throw new JobError(
@@ -128,48 +131,30 @@ final class SendHandler {
     };
   }
 
-  private void append(JobCall call, RawRecord record, RequestBody body) {
-    // The login, the ACLs or the topic may have changed while the body arrived.
-    Topic topic = writableTopic(call);
+  private static void append(
+      JobCall call, RecordAppender appender, RawRecord record, RequestBody body) {
     ByteBuffer value = record.value();
-    if (value != null && !value.hasRemaining() && isSchedule(topic) && !hasDueTime(call)) {
+    if (value != null
+        && !value.hasRemaining()
+        && isSchedule(appender.topic())
+        && !hasDueTime(call)) {
       throw JobError.badRequest(
           "An empty body is a job that runs now; add null=true to cancel the job, or 'at' to send it");
     }
-    Partition partition = partition(topic, record);
     call.checkLease();
-    CheckedBatch batch =
-        switch (body.replaceWithBatch(record)) {
-          case CheckedBatch checked -> checked;
-          case BatchCheck.Refused(String reason) -> throw JobError.badRequest(reason);
-        };
-    call.data().security().quotas().produce().charge(call.caller().principal(), batch.bytes());
-    var result = new CompletableFuture<AppendResult>();
-    body.keepUntil(result);
-    partition.append(batch, Durability.FLUSHED, result::complete);
-    call.await(result, outcome -> respond(call, partition, outcome));
-  }
-
-  private Partition partition(Topic topic, RawRecord record) {
-    List<Partition> all = topic.partitions();
-    return all.get(
-        Optional.ofNullable(record.key())
-            .map(key -> ClientHash.MURMUR2.partition(Bytes.of(key).toArray(), all.size()))
-            .orElseGet(() -> Integer.remainderUnsigned(turn.getAndIncrement(), all.size())));
-  }
-
-  private static void respond(JobCall call, Partition partition, AppendResult result) {
-    switch (result) {
-      case AppendResult.Refused(var refusal) -> throw JobError.of(refusal);
-      case Appended done ->
-          call.response()
-              .putHeader("Content-Type", "application/json")
-              .end(
-                  "{\"partition\":"
-                      + partition.id().partition()
-                      + ",\"offset\":"
-                      + done.baseOffset()
-                      + "}");
+    Optional<Refusal> refusal = appender.add(record, body.replaceWithBatch(record));
+    if (refusal.isPresent()) {
+      throw JobError.of(refusal.get());
     }
+    var outcomes = appender.append(Durability.FLUSHED, RecordAppender.HEAP);
+    body.keepUntil(outcomes);
+    call.await(outcomes, all -> respond(call, all.getFirst()));
+  }
+
+  private static void respond(JobCall call, AppendedRecord outcome) {
+    var done = (AppendedRecord.Done) JobError.orThrow(outcome.toResult());
+    call.response()
+        .putHeader("Content-Type", "application/json")
+        .end("{\"partition\":" + done.partition() + ",\"offset\":" + done.offset() + "}");
   }
 }

@@ -3,6 +3,7 @@ package io.minikafka.frontend.nativeprotocol;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.records.RecordAccess;
 import io.minikafka.broker.records.keys.KeySample;
+import io.minikafka.broker.records.keys.TopicKeys;
 import io.minikafka.protocol.InferKeyHash;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
@@ -24,7 +25,7 @@ final class KeyHashHandler {
   void infer(InferKeyHash.Request request, Consumer<Reply<InferKeyHash.Response>> done) {
     var _ =
         records
-            .thenCompose(access -> access.sampleKeys(request.topic()))
+            .thenCompose(access -> access.sampleKeys(request.topic(), true))
             .thenApply(KeyHashHandler::reply)
             .exceptionally(failure -> {
               LOG.log(Level.ERROR, "Sampling a topic's keys failed", failure);
@@ -33,18 +34,18 @@ final class KeyHashHandler {
             .thenAccept(done);
   }
 
-  private static Reply<InferKeyHash.Response> reply(Result<KeySample> sample) {
-    return switch (sample) {
-      case Result.Done<KeySample>(KeySample keys) -> {
-        ClientHash hash = keys.hashOr(ClientHash.FNV1A);
-        yield Reply.answer(
-            new InferKeyHash.Response(
-                hash.label(),
-                keys.size(),
-                keys.misses(hash),
-                keys.fitting().stream().map(ClientHash::label).toList()));
-      }
-      case Result.Refused<KeySample>(Refusal refusal) -> Reply.failure(refusal);
+  private static Reply<InferKeyHash.Response> reply(Result<TopicKeys> sample) {
+    return switch (sample.flatMap(keys -> keys.hash().map(hash -> response(hash, keys.recent())))) {
+      case Result.Done<InferKeyHash.Response>(var response) -> Reply.answer(response);
+      case Result.Refused<InferKeyHash.Response>(Refusal refusal) -> Reply.failure(refusal);
     };
+  }
+
+  private static InferKeyHash.Response response(ClientHash hash, KeySample recent) {
+    return new InferKeyHash.Response(
+        hash.label(),
+        recent.size(),
+        recent.misses(hash),
+        recent.fitting().stream().map(ClientHash::label).toList());
   }
 }

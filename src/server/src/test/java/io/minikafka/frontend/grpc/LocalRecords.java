@@ -11,6 +11,7 @@ import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.admin.v1.RecordServiceSearchResponse;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.api.Feed;
+import io.minikafka.broker.append.Destinations;
 import io.minikafka.broker.logs.NewRecord;
 import io.minikafka.broker.records.RecordAccess;
 import io.minikafka.broker.records.scan.Location;
@@ -24,13 +25,11 @@ import io.minikafka.partition.Durability;
 import io.minikafka.record.Header;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.serde.ClientHash;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -121,12 +120,9 @@ record LocalRecords(EmbeddedBroker broker) {
     value(
         logs.append(
                 Caller.BROKER,
-                topic,
-                OptionalInt.of(partition),
-                ClientHash.MURMUR2,
+                Destinations.at(broker.controls().security(), topic, partition),
                 List.of(records),
-                Durability.TOPIC,
-                false)
+                Durability.TOPIC)
             .join());
   }
 

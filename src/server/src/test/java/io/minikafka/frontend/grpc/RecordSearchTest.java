@@ -31,11 +31,11 @@ import io.minikafka.admin.v1.SearchEnd;
 import io.minikafka.admin.v1.SearchOrder;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.api.Feed;
+import io.minikafka.broker.append.AppendedRecord;
+import io.minikafka.broker.append.Destinations;
 import io.minikafka.broker.logs.NewRecord;
 import io.minikafka.broker.logs.Tail;
 import io.minikafka.broker.logs.TailStart;
-import io.minikafka.broker.records.resend.AppendedRecord;
-import io.minikafka.broker.records.resend.Destination;
 import io.minikafka.broker.records.scan.Location;
 import io.minikafka.broker.records.scan.TailItem;
 import io.minikafka.caller.Caller;
@@ -55,7 +55,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
@@ -476,8 +475,7 @@ class RecordSearchTest {
   private static AppendedRecord resend(String topic) {
     var from = new Location("large", 0, 0);
     var access = broker.controls().records();
-    var quota = broker.controls().security().quotas().produce();
-    var to = new Destination(topic, OptionalInt.empty(), false, quota);
+    var to = Destinations.byKey(broker.controls().security(), topic);
     return value(access.resend(Caller.BROKER, from, to).join());
   }
 }

@@ -23,8 +23,8 @@ import io.minikafka.audit.Audit;
 import io.minikafka.broker.HeapPool;
 import io.minikafka.broker.TestBroker;
 import io.minikafka.broker.api.BrokerLimits;
+import io.minikafka.broker.append.Destinations;
 import io.minikafka.broker.records.RecordAccess;
-import io.minikafka.broker.records.resend.Destination;
 import io.minikafka.broker.records.resend.ResentMatches;
 import io.minikafka.caller.Caller;
 import io.minikafka.frontend.grpc.LocalRecords.Responses;
@@ -46,7 +46,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -185,8 +184,7 @@ class SearchLimitsTest {
   private ResentMatches resend(String to) {
     var search =
         value(SearchRequests.parse(in("t").setMaxRecords(700).setMaxPayloadBytes(1).build()));
-    var destination =
-        new Destination(to, OptionalInt.empty(), false, broker.data.security().quotas().produce());
+    var destination = Destinations.byKey(broker.data.security(), to);
     return value(
         access.resendMatches(Caller.BROKER, search, TopicPrecondition.NONE, destination).join());
   }

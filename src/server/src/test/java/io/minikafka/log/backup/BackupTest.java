@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.PartitionId;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.api.Feed;
+import io.minikafka.broker.append.Destinations;
 import io.minikafka.broker.logs.NewRecord;
 import io.minikafka.caller.Caller;
 import io.minikafka.directory.Backup;
@@ -17,7 +18,6 @@ import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.Durability;
 import io.minikafka.result.Result;
-import io.minikafka.serde.ClientHash;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
@@ -272,12 +271,9 @@ class BackupTest {
         .logs()
         .append(
             Caller.BROKER,
-            topic,
-            OptionalInt.of(partition),
-            ClientHash.FNV1A,
+            Destinations.at(broker.controls().security(), topic, partition),
             List.of(record),
-            Durability.WRITTEN,
-            false)
+            Durability.WRITTEN)
         .join();
   }
 

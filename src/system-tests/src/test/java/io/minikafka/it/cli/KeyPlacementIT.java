@@ -71,32 +71,31 @@ class KeyPlacementIT {
   }
 
   @Test
-  void anEmptyTopicGetsFnv1a() throws Exception {
+  void anEmptyTopicGetsMurmur2() throws Exception {
     create("empty");
     assertNoWarning(sendTombstones("empty"));
     assertNoWarning(sendTombstones("empty"));
-    sendTombstones("empty --partitioner fnv1a");
+    sendTombstones("empty --partitioner murmur2");
     append("empty");
     assertEachKeyInOnePartition("empty", 3 * KEYS + 3);
   }
 
   @Test
-  void anExplicitHashWinsAndAMixedTopicGetsAWarning() throws Exception {
-    create("mixed");
-    sendTombstones("mixed --partitioner murmur2");
-    assertNoWarning(sendTombstones("mixed --partitioner fnv1a"));
-    long places = placed("mixed").stream().distinct().count();
-    assertTrue(places > KEYS, "the hashes differ");
+  void anExplicitHashWinsAndAFewStrayKeysGetAWarning() throws Exception {
+    CommandLineRig rig = create("mixed");
+    assertNoWarning(sendTombstones("mixed"));
+    rig.ok("log", "append", "mixed", "--key", "k0", "--value", "v", "--partitioner", "fnv1a");
+    assertEquals(KEYS + 1, placed("mixed").stream().distinct().count());
 
     String warning = sendTombstones("mixed");
-    assertTrue(warning.contains("of 60 recent keys of mixed are not where fnv1a puts"), warning);
-    assertEquals(places, placed("mixed").stream().distinct().count());
+    assertTrue(warning.contains("1 of 31 recent keys of mixed are not where murmur2"), warning);
+    assertEquals(KEYS + 1, placed("mixed").stream().distinct().count());
   }
 
   @Test
   void theConsoleFollowsTheCommandLine() throws Exception {
     CommandLineRig rig = create("console");
-    sendTombstones("console");
+    sendTombstones("console --partitioner fnv1a");
     try (var visitor =
         new Visitor(HttpClient.newBuilder(), "http://127.0.0.1:" + rig.broker().httpPort())) {
       for (int key = 0; key < 10; key++) {

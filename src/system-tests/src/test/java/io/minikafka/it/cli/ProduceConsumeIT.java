@@ -236,8 +236,8 @@ public class ProduceConsumeIT {
     assertTrue(refused.err().contains("--partitioner"), refused::err);
     // FNV-1a puts this key into the intact partition.
     ok("log append keyed --key k --value v --partitioner fnv1a");
-    String offline = rig.run("log append keyed --key b --value v".split(" ")).err();
-    assertTrue(offline.contains("partition 1:") && !offline.contains("--partitioner"), offline);
+    String offline = rig.run("log append keyed --key ada --value v".split(" ")).err();
+    assertTrue(offline.contains("keyed-1:") && !offline.contains("--partitioner"), offline);
   }
 
   private void restartWithoutSegmentOf(String value) throws Exception {

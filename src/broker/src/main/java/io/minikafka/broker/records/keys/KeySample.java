@@ -1,31 +1,29 @@
 package io.minikafka.broker.records.keys;
 
+import io.minikafka.record.KeyHash;
 import io.minikafka.serde.ClientHash;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
- * Infers the hash that a topic's producers use from the partitions of its newest keys. Clients have
- * different defaults and do not tell the broker. One thread at a time.
+ * Infers a hash from the partitions of some distinct keys. One thread at a time.
  *
  * <p>A hash fits if no other matches more keys, and if it has placed most of them. Any hash matches
  * one key in n partitions by chance, so it must match over three quarters with two partitions, and
  * just over half with many.
  */
 public final class KeySample {
-  /** The number of partitions that a caller should read. */
-  static final int PARTITIONS = 8;
-
-  /** The number of offsets that a caller should read at the end of each. */
-  static final int OFFSETS = 32;
-
   private final int partitionCount;
 
   /** For each key, the hashes that map it to the partition in which it was found. */
-  private final List<Set<ClientHash>> matches = new ArrayList<>();
+  private final Map<Found, Set<ClientHash>> matches = new HashMap<>();
+
+  /** Holds a checksum, because a key can have megabytes. */
+  private record Found(int key, int partition) {}
 
   KeySample(int partitionCount) {
     this.partitionCount = partitionCount;
@@ -34,7 +32,19 @@ public final class KeySample {
   void add(byte[] key, int partition) {
     Set<ClientHash> matching = EnumSet.allOf(ClientHash.class);
     matching.removeIf(hash -> hash.partition(key, partitionCount) != partition);
-    matches.add(matching);
+    matches.put(new Found(KeyHash.fnv1a(key), partition), matching);
+  }
+
+  /** Whether the key was found in the partition that this hash gives it. */
+  boolean has(byte[] key, ClientHash hash) {
+    return matches.containsKey(new Found(KeyHash.fnv1a(key), hash.partition(key, partitionCount)));
+  }
+
+  KeySample without(KeySample other) {
+    var rest = new KeySample(partitionCount);
+    rest.matches.putAll(matches);
+    rest.matches.keySet().removeAll(other.matches.keySet());
+    return rest;
   }
 
   public int size() {
@@ -43,7 +53,7 @@ public final class KeySample {
 
   /** The number of keys that this hash would put into another partition. */
   public int misses(ClientHash hash) {
-    return (int) matches.stream().filter(matching -> !matching.contains(hash)).count();
+    return (int) matches.values().stream().filter(matching -> !matching.contains(hash)).count();
   }
 
   /** The hashes that fit equally well, the most common first. */
@@ -53,11 +63,5 @@ public final class KeySample {
     return fewest < missesByChance / 2
         ? Arrays.stream(ClientHash.values()).filter(hash -> misses(hash) == fewest).toList()
         : List.of();
-  }
-
-  /** Returns the caller's default, unless another hash fits and the default does not. */
-  public ClientHash hashOr(ClientHash fallback) {
-    List<ClientHash> fitting = fitting();
-    return fitting.isEmpty() || fitting.contains(fallback) ? fallback : fitting.getFirst();
   }
 }

@@ -1,6 +1,7 @@
 package io.minikafka.broker.records.resend;
 
 import io.minikafka.broker.api.Feed;
+import io.minikafka.broker.append.AppendedRecord;
 import io.minikafka.broker.records.resend.JobCopyRules.Original;
 import io.minikafka.broker.records.scan.Skipped;
 import io.minikafka.broker.records.search.Search;

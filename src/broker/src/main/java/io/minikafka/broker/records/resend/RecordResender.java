@@ -4,9 +4,11 @@ import io.minikafka.Counted;
 import io.minikafka.TopicIds;
 import io.minikafka.audit.Audit;
 import io.minikafka.broker.api.Feed;
+import io.minikafka.broker.append.AppendedRecord;
+import io.minikafka.broker.append.Destination;
+import io.minikafka.broker.append.RecordAppender;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.broker.records.keys.KeyPlacement;
 import io.minikafka.broker.records.resend.JobCopyRules.Original;
 import io.minikafka.broker.records.scan.Location;
 import io.minikafka.broker.records.scan.OffsetReader;
@@ -14,17 +16,14 @@ import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.broker.records.scan.RecordFields;
 import io.minikafka.broker.records.search.SearchPage;
 import io.minikafka.caller.Caller;
-import io.minikafka.codec.Bytes;
+import io.minikafka.partition.Durability;
 import io.minikafka.record.BatchCheck;
-import io.minikafka.record.CheckedBatch;
-import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.acl.TopicOrigin;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicPrecondition;
 import java.lang.foreign.Arena;
-import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +36,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Appends copies of stored records. One window of them is in flight at a time, which limits their
@@ -60,18 +58,12 @@ public final class RecordResender {
   private final InstantSource wallClock;
   private final LongSupplier nanoTime;
   private final JobCopyRules jobRules;
-  private final AtomicInteger turn = new AtomicInteger();
 
   /** Completes when the last request has ended. Guarded by this. */
   private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
   /** The records of one call go from one topic to another. */
-  private record Request(
-      Caller caller, Topic source, Topic topic, Destination to, KeyPlacement keys) {
-    boolean isWithinQuota() {
-      return RecordResender.isWithinQuota(caller, to);
-    }
-  }
+  private record Request(Caller caller, Topic source, Destination to, RecordAppender appender) {}
 
   public RecordResender(
       Locator locator,
@@ -103,7 +95,7 @@ public final class RecordResender {
                   .detail("offset", from.offset()));
         };
     var record = new Original(from.partition(), from.offset(), 0);
-    return request(caller, from.topic(), from.expected(), to, new KeyPlacement())
+    return request(caller, from.topic(), from.expected(), to)
         .compose(request ->
             enqueue(() ->
                 checkJob(caller, from, to.topic())
@@ -159,13 +151,12 @@ public final class RecordResender {
       Destination to,
       Audit.Change change) {
     AtomicInteger sent = new AtomicInteger();
-    var keys = new KeyPlacement();
     long startNanos = nanoTime.getAsLong();
     BooleanSupplier mayContinue =
-        () -> isWithinQuota(caller, to) && nanoTime.getAsLong() - startNanos < CALL_NANOS;
+        () -> to.delayMs(caller) == 0 && nanoTime.getAsLong() - startNanos < CALL_NANOS;
     MatchResender.Sender sender =
         matches ->
-            switch (request(caller, topic, expected, to, keys)) {
+            switch (request(caller, topic, expected, to)) {
               case Result.Done<Request>(Request request) ->
                   enqueue(() -> sendWindow(request, matches, sent::incrementAndGet));
               case Result.Refused<Request>(Refusal why) ->
@@ -181,12 +172,13 @@ public final class RecordResender {
         };
     MatchResender.Selector selector =
         matches ->
-            writable(to)
+            locator
+                .topic(to.topic())
                 .compose(destination ->
                     locator
                         .topic(topic)
                         .compose(source -> jobRules.select(caller, source, destination, matches)));
-    return request(caller, topic, expected, to, keys)
+    return request(caller, topic, expected, to)
         .flatMap(_ -> search.get())
         .compose(feed ->
             new MatchResender(feed, selector, sender, mayContinue, onEnd, executor).start());
@@ -199,29 +191,14 @@ public final class RecordResender {
             .formatted(what, to.topic(), caller.principal(), caller.host()));
   }
 
-  private Result<Topic> writable(Destination to) {
-    return locator
-        .locate(to.topic(), to.partition().orElse(0))
-        .flatMap(target ->
-            target.topic().isInternal()
-                ? Result.refused(
-                    BrokerError.FORBIDDEN,
-                    "topic '%s' is internal and cannot be written".formatted(to.topic()))
-                : Result.done(target.topic()));
-  }
-
-  private static boolean isWithinQuota(Caller caller, Destination to) {
-    return to.quota().delayMs(caller.principal()) == 0;
-  }
-
   private Result<Request> request(
-      Caller caller, String from, TopicPrecondition expected, Destination to, KeyPlacement keys) {
-    return writable(to)
-        .flatMap(topic ->
+      Caller caller, String from, TopicPrecondition expected, Destination to) {
+    return RecordAppender.begin(locator, caller, to)
+        .flatMap(appender ->
             locator
                 .topic(from)
                 .flatMap(expected::require)
-                .map(source -> new Request(caller, source, topic, to, keys)));
+                .map(source -> new Request(caller, source, to, appender.ordered())));
   }
 
   private synchronized <T> CompletableFuture<T> enqueue(Supplier<CompletableFuture<T>> window) {
@@ -259,14 +236,14 @@ public final class RecordResender {
   private final class Window {
     private final Request request;
     private final Arena arena;
-    private final CopyBatches batches;
+    private final RecordAppender appender;
     private Optional<Refusal> refusal = Optional.empty();
     private boolean isFull;
 
     Window(Request request, Arena arena) {
       this.request = request;
       this.arena = arena;
-      this.batches = new CopyBatches(arena);
+      this.appender = request.appender;
     }
 
     CompletableFuture<List<Result<AppendedRecord>>> send(List<Original> records) {
@@ -285,8 +262,10 @@ public final class RecordResender {
         next += offsets.size();
       }
       Stream<Result<AppendedRecord>> refused = refusal.stream().map(Result::refused);
-      return (request.to.validateOnly() ? batches.validated() : batches.append())
-          .thenApply(outcomes -> Stream.concat(outcomes.stream(), refused).toList());
+      return appender
+          .append(Durability.TOPIC, arena)
+          .thenApply(
+              all -> Stream.concat(all.stream().map(AppendedRecord::toResult), refused).toList());
     }
 
     private boolean isOpen() {
@@ -297,43 +276,27 @@ public final class RecordResender {
       refusal =
           switch (read) {
             case Result.Done<RecordFields>(RecordFields in) ->
-                add(source, RawRecord.of(in, timestampOfCopy(source, request.topic, in.timestamp)));
+                add(
+                    source,
+                    RawRecord.of(in, timestampOfCopy(source, appender.topic(), in.timestamp)));
             case Result.Refused<RecordFields>(Refusal why) -> Optional.of(why);
           };
-      isFull = batches.bytes() >= WINDOW_BYTES || !request.isWithinQuota();
+      isFull = appender.bytes() >= WINDOW_BYTES || request.to.delayMs(request.caller) > 0;
       return isOpen();
     }
 
     private Optional<Refusal> add(Target source, RawRecord record) {
-      return switch (record.toBatch(arena)) {
-        case BatchCheck.Refused(String reason) ->
-            Optional.of(Refusal.of(BrokerError.MESSAGE_TOO_LARGE, reason));
-        case CheckedBatch copy ->
-            switch (partition(request, source, record.key())) {
-              case Result.Done<Integer>(Integer partition) -> add(partition, copy);
-              case Result.Refused<Integer>(Refusal why) -> Optional.of(why);
-            };
-      };
-    }
-
-    private Optional<Refusal> add(int partition, CheckedBatch copy) {
-      Optional<Refusal> refused =
-          batches.add(new Target(request.topic, request.topic.partitions().get(partition)), copy);
-      if (refused.isEmpty() && !request.to.validateOnly()) {
-        request.to.quota().charge(request.caller.principal(), copy.bytes());
+      BatchCheck copy = record.toBatch(arena);
+      if (request.to.partition().isPresent()) {
+        return appender.add(record, copy);
       }
-      return refused;
+      if (hasSamePartitions(request.source, appender.topic())) {
+        return appender.add(source.number(), copy);
+      }
+      return record.key() == null
+          ? appender.add(appender.nextPartition(), copy)
+          : appender.add(record, copy);
     }
-  }
-
-  private Result<Integer> partition(Request request, Target source, @Nullable ByteBuffer key) {
-    Topic topic = request.topic;
-    if (request.to.partition().isPresent() || hasSamePartitions(request.source, topic)) {
-      return Result.done(request.to.partition().orElse(source.number()));
-    }
-    return key == null
-        ? Result.done(Integer.remainderUnsigned(turn.getAndIncrement(), topic.partitions().size()))
-        : request.keys.partition(topic, Bytes.of(key).toArray());
   }
 
   /**

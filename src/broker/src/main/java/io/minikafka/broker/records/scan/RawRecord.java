@@ -1,5 +1,7 @@
 package io.minikafka.broker.records.scan;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.records.scan.Skipped.Reason;
 import io.minikafka.codec.Bytes;
@@ -8,6 +10,7 @@ import io.minikafka.record.BatchMarker;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.record.EntriesHash;
 import io.minikafka.record.Entry;
+import io.minikafka.record.Header;
 import io.minikafka.record.RecordView;
 import io.minikafka.result.Result;
 import java.lang.foreign.SegmentAllocator;
@@ -30,6 +33,13 @@ public record RawRecord(
   /** Not a list, because a record can have millions. */
   public interface Headers {
     void forEach(HeaderVisitor visitor);
+
+    static Headers of(List<Header> headers) {
+      return visitor ->
+          headers.forEach(header ->
+              visitor.visit(
+                  UTF_8.encode(header.key()), header.value().map(Bytes::buffer).orElse(null)));
+    }
   }
 
   /** Must not move the positions of the buffers. */

@@ -28,14 +28,6 @@ class KeySampleTest {
     add(sample, 7, hash, 30);
     add(sample, 7, ClientHash.MURMUR2, 10);
     assertEquals(List.of(hash), sample.fitting());
-    for (ClientHash fallback : ClientHash.values()) {
-      assertEquals(hash, sample.hashOr(fallback));
-    }
-  }
-
-  @Test
-  void anEmptyTopicKeepsTheDefault() {
-    assertEquals(ClientHash.FNV1A, new KeySample(6).hashOr(ClientHash.FNV1A));
   }
 
   @Test
@@ -43,7 +35,7 @@ class KeySampleTest {
     var random = new Random(1);
     for (int topic = 0; topic < 100; topic++) {
       var sample = new KeySample(2);
-      for (int i = 0; i < 2 * KeySample.OFFSETS; i++) {
+      for (int i = 0; i < 64; i++) {
         sample.add(key(i), random.nextInt(2));
       }
       assertEquals(List.of(), sample.fitting());
@@ -51,11 +43,9 @@ class KeySampleTest {
   }
 
   @Test
-  void ifSeveralFitTheDefaultWinsOnlyAsOneOfThem() {
+  void severalHashesCanFit() {
     var sample = new KeySample(2);
     add(sample, 2, ClientHash.FNV1A, 30);
     assertEquals(List.of(ClientHash.FNV1A, ClientHash.SARAMA), sample.fitting());
-    assertEquals(ClientHash.SARAMA, sample.hashOr(ClientHash.SARAMA));
-    assertEquals(ClientHash.FNV1A, sample.hashOr(ClientHash.MURMUR2));
   }
 }

@@ -5,7 +5,6 @@ import static io.minikafka.security.acl.ResourceType.TRANSACTIONAL_ID;
 
 import io.minikafka.Timers;
 import io.minikafka.broker.api.BufferPool;
-import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.append.Appender;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.data.slowclient.SlowClientDetector;
@@ -28,6 +27,7 @@ import io.minikafka.partition.ProducerSequence;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
+import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.text.Printable;
 import io.minikafka.time.LogRateLimiter;
@@ -180,6 +180,7 @@ final class ProduceOperation {
     var results = new TopicProduceResponse().setName(data.name()).setTopicId(data.topicId());
     response.responses().add(results);
     boolean denied = call.deniesTopic(WRITE, byId, data.name(), topic);
+    Optional<Refusal> unwritable = topic.flatMap(Appender::checkTopic);
     for (PartitionProduceData one : data.partitionData()) {
       var result = new PartitionProduceResponse().setIndex(one.index()).setBaseOffset(-1);
       results.partitionResponses().add(result);
@@ -197,8 +198,8 @@ final class ProduceOperation {
             result,
             byId && topic.isEmpty() ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION,
             null);
-      } else if (target.topic().isInternal()) {
-        fail(result, Errors.INVALID_TOPIC_EXCEPTION, "Cannot write to an internal topic");
+      } else if (unwritable.isPresent()) {
+        fail(result, Errors.INVALID_TOPIC_EXCEPTION, unwritable.get().message());
       } else if (acks < -1 || acks > 1) {
         fail(result, Errors.INVALID_REQUIRED_ACKS, "acks must be -1, 0 or 1");
       } else if (one.records() instanceof MemoryRecords records) {
@@ -217,18 +218,14 @@ final class ProduceOperation {
       return;
     }
     int length = records.remaining();
-    int maxBytes = target.partition().settings().maxMessageBytes();
     boolean truncated = call.isOversized() && KafkaBatch.declaredBytes(records) > length;
     if (truncated) {
       length = (int) Math.min(KafkaBatch.declaredBytes(records), Integer.MAX_VALUE);
-      maxBytes = Math.min(maxBytes, broker.data().limits().maxBatchBytes());
     }
-    if (length > maxBytes) {
+    Optional<Refusal> tooLarge = Appender.checkSize(target.partition(), length);
+    if (tooLarge.isPresent()) {
       rejected(target, records);
-      fail(
-          result,
-          Errors.MESSAGE_TOO_LARGE,
-          "The batch has %d bytes; max.message.bytes is %d".formatted(length, maxBytes));
+      fail(result, Errors.MESSAGE_TOO_LARGE, tooLarge.get().message());
     } else if (truncated) {
       // The request could not be split, because its header is too long.
       rejected(target, records);
@@ -446,13 +443,7 @@ final class ProduceOperation {
       Durability durability = acks == 0 ? Durability.WRITTEN : Durability.TOPIC;
       call.session()
           .appender()
-          .append(
-              Result.done(target),
-              0,
-              records.remaining(),
-              () -> batch,
-              durability,
-              reply -> complete(batch, reply));
+          .append(target.partition(), batch, durability, outcome -> complete(batch, outcome));
     }
 
     private void refuseUnlessDuplicate(CheckedBatch batch, SchemaIdCheck failed) {
@@ -467,21 +458,21 @@ final class ProduceOperation {
                     || why.error() != BrokerError.SCHEMA_NOT_REGISTERED) {
                   result.recordErrors().clear();
                 }
-                complete(batch, Appender.reply(outcome));
+                complete(batch, outcome);
               });
     }
 
-    private void complete(CheckedBatch batch, Reply<Appended> reply) {
+    private void complete(CheckedBatch batch, AppendResult outcome) {
       copy.release();
       result.setLogStartOffset(target.partition().snapshot().start());
-      if (reply instanceof Reply.Answer<Appended>(Appended done)) {
+      if (outcome instanceof Appended done) {
         result
             .setBaseOffset(done.baseOffset())
             .setLogAppendTimeMs(
                 timestamps.logAppendTime()
                     ? (done.duplicate() ? done.appendTime() : batch.maxTimestamp())
                     : -1);
-      } else if (reply instanceof Reply.Failure<Appended>(var why)) {
+      } else if (outcome instanceof AppendResult.Refused(var why)) {
         // The partition remembers this too, but it may be about to be deleted.
         sequence.ifPresent(refused -> call.refusedBatches().add(target.number(), refused));
         fail(

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.broker.append.Destinations;
 import io.minikafka.broker.logs.NewRecord;
 import io.minikafka.caller.Caller;
 import io.minikafka.codec.Bytes;
@@ -22,7 +23,6 @@ import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.record.Entry;
 import io.minikafka.record.Header;
 import io.minikafka.result.Result;
-import io.minikafka.serde.ClientHash;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
@@ -34,7 +34,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.UUID;
@@ -85,12 +84,9 @@ class FetchTest {
             .logs()
             .append(
                 Caller.BROKER,
-                "t",
-                OptionalInt.of(0),
-                ClientHash.FNV1A,
+                Destinations.at(broker.controls().security(), "t", 0),
                 records,
-                Durability.FLUSHED,
-                false)
+                Durability.FLUSHED)
             .join());
   }
 

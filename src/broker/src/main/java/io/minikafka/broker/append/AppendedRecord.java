@@ -1,23 +1,26 @@
-package io.minikafka.broker.records.resend;
+package io.minikafka.broker.append;
 
 import io.minikafka.partition.Durability;
 import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 
-/** Where a record of an operator went. */
+/** The outcome of one record's append. */
 public sealed interface AppendedRecord {
-  /** Its number. */
   int partition();
 
-  /** It would be appended there. */
+  default Result<AppendedRecord> toResult() {
+    return this instanceof Failed failed ? Result.refused(failed.refusal()) : Result.done(this);
+  }
+
+  /** The record was only validated. */
   record Checked(int partition) implements AppendedRecord {}
 
   /**
    * @param appendTime the broker's clock, ms
-   * @param reached how safe it is
    */
   record Done(int partition, long offset, long appendTime, Durability reached)
       implements AppendedRecord {}
 
-  /** It was not appended; its batch was refused. */
+  /** The record's batch was refused. */
   record Failed(int partition, Refusal refusal) implements AppendedRecord {}
 }

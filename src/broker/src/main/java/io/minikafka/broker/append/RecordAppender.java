@@ -1,0 +1,263 @@
+package io.minikafka.broker.append;
+
+import io.minikafka.broker.data.Locator;
+import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.records.scan.RawRecord;
+import io.minikafka.caller.Caller;
+import io.minikafka.codec.Bytes;
+import io.minikafka.partition.AppendResult;
+import io.minikafka.partition.Durability;
+import io.minikafka.partition.Partition;
+import io.minikafka.record.BatchCheck;
+import io.minikafka.record.CheckedBatch;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
+import io.minikafka.topic.Topic;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SegmentAllocator;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
+
+/**
+ * Appends the records of one request to one topic. Used once, by one thread at a time.
+ *
+ * <ol>
+ *   <li>{@link #begin} checks the topic and the quota, before the caller reads any record.
+ *   <li>{@link #add} places, checks and charges one record. Nothing is written yet, so the caller
+ *       can still refuse the whole request, and knows which record is at fault.
+ *   <li>{@link #append} writes one batch for each partition, or more if the records exceed
+ *       max.message.bytes. Each batch succeeds or fails as a whole.
+ * </ol>
+ */
+public final class RecordAppender {
+  /** Only for records that are on the heap anyway. */
+  public static final SegmentAllocator HEAP =
+      (size, _) -> MemorySegment.ofArray(new byte[(int) size]);
+
+  /** How often each topic has changed its partition for records without a key. */
+  private static final Map<Partition, Integer> TURNS =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
+  private final Caller caller;
+  private final Topic topic;
+  private final Destination to;
+  private final List<Batch> batches = new ArrayList<>();
+
+  /** By partition, the batch that takes its next record. */
+  private final Map<Integer, Batch> open = new HashMap<>();
+
+  private final List<Slot> slots = new ArrayList<>();
+  private boolean isOrdered;
+  private int keyless = -1;
+  private long bytes;
+
+  /** A record's position in its batch. */
+  private record Slot(Batch batch, int index) {}
+
+  private static final class Batch {
+    final Target to;
+    final CheckedBatch first;
+    final List<ByteBuffer> entries = new ArrayList<>();
+    final CompletableFuture<IntFunction<AppendedRecord>> outcome = new CompletableFuture<>();
+    long bytes;
+
+    Batch(Target to, CheckedBatch first) {
+      this.to = to;
+      this.first = first;
+    }
+
+    CheckedBatch join(SegmentAllocator memory) {
+      return entries.size() == 1 ? first : RawRecord.join(entries, memory);
+    }
+
+    void fail(Refusal why) {
+      outcome.complete(_ -> new AppendedRecord.Failed(to.number(), why));
+    }
+  }
+
+  private RecordAppender(Caller caller, Topic topic, Destination to) {
+    this.caller = caller;
+    this.topic = topic;
+    this.to = to;
+  }
+
+  /** A caller over its quota is refused, because a delayed request would hold its memory. */
+  public static Result<RecordAppender> begin(Locator locator, Caller caller, Destination to) {
+    int delayMs = to.delayMs(caller);
+    return delayMs > 0
+        ? Result.refused(
+            BrokerError.THROTTLED,
+            "The produce quota is exceeded; retry in %d ms".formatted(delayMs))
+        : locator
+            .locate(to.topic(), to.partition().orElse(0))
+            .flatMap(target ->
+                Appender.checkTopic(target.topic())
+                    .map(Result::<RecordAppender>refused)
+                    .orElseGet(() -> Result.done(new RecordAppender(caller, target.topic(), to))));
+  }
+
+  /**
+   * Makes a failure in one partition also stop the later records of the others, for a caller that
+   * resumes at the first failed record.
+   */
+  public RecordAppender ordered() {
+    isOrdered = true;
+    return this;
+  }
+
+  public Topic topic() {
+    return topic;
+  }
+
+  /** The size of the batches so far. */
+  public long bytes() {
+    return bytes;
+  }
+
+  /** Whether any partition's records need more than one batch. */
+  public boolean isSplit() {
+    return batches.size() > open.size();
+  }
+
+  /** Returns the topic's partitions in turn. A validation does not use up a turn. */
+  public int nextPartition() {
+    int step = to.validateOnly() ? 0 : 1;
+    int turn = TURNS.merge(topic.partitions().getFirst(), step, Integer::sum) - step;
+    return Integer.remainderUnsigned(turn, topic.partitions().size());
+  }
+
+  /**
+   * Adds a record, or returns why it is left out. Records without a key share one partition.
+   *
+   * @param encoded from {@link RawRecord#toBatch}; its memory is in use until the append has ended
+   */
+  public Optional<Refusal> add(RawRecord record, BatchCheck encoded) {
+    return switch (place(record)) {
+      case Result.Done<Integer>(Integer partition) -> add(partition, encoded);
+      case Result.Refused<Integer>(Refusal why) -> Optional.of(why);
+    };
+  }
+
+  private Result<Integer> place(RawRecord record) {
+    ByteBuffer key = record.key();
+    if (to.partition().isPresent()) {
+      return Result.done(to.partition().getAsInt());
+    }
+    if (key != null) {
+      return to.keys().partition(topic, Bytes.of(key).toArray(), record.value() == null);
+    }
+    keyless = keyless < 0 ? nextPartition() : keyless;
+    return Result.done(keyless);
+  }
+
+  /** Adds a record to a partition that the caller has chosen. */
+  public Optional<Refusal> add(int partition, BatchCheck encoded) {
+    var target = new Target(topic, topic.partitions().get(partition));
+    return switch (encoded) {
+      case BatchCheck.Refused(String reason) ->
+          Optional.of(Refusal.of(BrokerError.MESSAGE_TOO_LARGE, reason));
+      case CheckedBatch one -> {
+        Optional<Refusal> refusal = check(target, one);
+        if (refusal.isEmpty()) {
+          accept(target, one);
+        }
+        yield refusal;
+      }
+    };
+  }
+
+  private Optional<Refusal> check(Target target, CheckedBatch one) {
+    Optional<Refusal> refusal = target.partition().checkAppend(one).map(why -> named(target, why));
+    var state = target.partition().snapshot();
+    // Otherwise the append reports it, and the other partitions get their records.
+    return refusal.isEmpty() && state.isOffline() && (isOrdered || to.validateOnly())
+        ? Optional.of(
+            Refusal.of(
+                BrokerError.STORAGE_FAILED, target.text() + " is offline: " + state.offline()))
+        : refusal;
+  }
+
+  private void accept(Target target, CheckedBatch one) {
+    ByteBuffer entry = one.buffer().slice(one.entriesAt(), one.limit() - one.entriesAt());
+    int added = entry.limit();
+    Batch batch = open.get(target.number());
+    if (batch == null || batch.bytes + added > target.partition().settings().maxMessageBytes()) {
+      batch = new Batch(target, one);
+      batches.add(batch);
+      open.put(target.number(), batch);
+      added = one.bytes();
+    }
+    slots.add(new Slot(batch, batch.entries.size()));
+    batch.entries.add(entry.order(ByteOrder.LITTLE_ENDIAN));
+    batch.bytes += added;
+    bytes += added;
+    // A validation must not use up the quota that the append itself then needs.
+    if (!to.validateOnly()) {
+      to.quota().charge(caller.principal(), added);
+    }
+  }
+
+  /**
+   * Appends the batches. None starts after a known failure in its partition. Never blocks.
+   *
+   * @param memory for batches of several records; in use until the result completes
+   * @return the outcome of each record, in the order in which they were added
+   */
+  public CompletableFuture<List<AppendedRecord>> append(
+      Durability wanted, SegmentAllocator memory) {
+    if (to.validateOnly()) {
+      batches.forEach(
+          batch -> batch.outcome.complete(_ -> new AppendedRecord.Checked(batch.to.number())));
+    } else {
+      // An exception must not make the caller free the memory of appends that have started.
+      List<CheckedBatch> joined = batches.stream().map(batch -> batch.join(memory)).toList();
+      Map<Integer, Refusal> failures = new ConcurrentHashMap<>();
+      for (int i = 0; i < batches.size(); i++) {
+        append(batches.get(i), joined.get(i), wanted, failures);
+      }
+    }
+    return CompletableFuture.allOf(
+            batches.stream().map(batch -> batch.outcome).toArray(CompletableFuture<?>[]::new))
+        .thenApply(_ -> slots.stream().map(at -> at.batch.outcome.join().apply(at.index)).toList());
+  }
+
+  private void append(
+      Batch batch, CheckedBatch joined, Durability wanted, Map<Integer, Refusal> failures) {
+    int number = batch.to.number();
+    int scope = isOrdered ? 0 : number;
+    Refusal earlier = failures.get(scope);
+    if (earlier != null) {
+      batch.fail(earlier);
+      return;
+    }
+    Partition partition = batch.to.partition();
+    partition.append(
+        joined,
+        wanted,
+        result -> {
+          switch (result) {
+            case AppendResult.Refused why ->
+                batch.fail(failures.compute(scope, (_, _) -> named(batch.to, why)));
+            case AppendResult.Appended done ->
+                batch.outcome.complete(i ->
+                    new AppendedRecord.Done(
+                        number, done.baseOffset() + i, done.appendTime(), done.reached()));
+          }
+        });
+  }
+
+  private static Refusal named(Target target, AppendResult.Refused why) {
+    return Refusal.of(why.error(), target.text() + ": " + why.message());
+  }
+}

@@ -1,0 +1,136 @@
+package io.minikafka.broker.append;
+
+import static io.minikafka.broker.append.RecordAppender.HEAP;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.records.keys.KeyPlacement;
+import io.minikafka.broker.records.scan.RawRecord;
+import io.minikafka.caller.Caller;
+import io.minikafka.partition.Durability;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
+import io.minikafka.serde.ClientHash;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RecordAppenderTest {
+  private static EmbeddedBroker broker;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) {
+    broker = EmbeddedBroker.start(directory);
+  }
+
+  @AfterAll
+  static void stop() {
+    broker.close();
+  }
+
+  @Test
+  void eachRecordGetsItsPositionAlsoIfItsPartitionNeedsSeveralBatches() {
+    broker.createTopic("split", 3, "max.message.bytes", "1024");
+    RecordAppender appender = begin("split", false);
+    for (int i = 0; i < 60; i++) {
+      assertEquals(Optional.empty(), add(appender, "k" + i));
+    }
+    assertTrue(appender.isSplit());
+
+    List<AppendedRecord> outcomes = append(appender);
+    for (int i = 0; i < 60; i++) {
+      var done = assertInstanceOf(AppendedRecord.Done.class, outcomes.get(i));
+      assertEquals(ClientHash.MURMUR2.partition(("k" + i).getBytes(UTF_8), 3), done.partition());
+      var target =
+          new Target(appender.topic(), appender.topic().partitions().get(done.partition()));
+      assertEquals(
+          Result.done("k" + i),
+          RawRecord.read(target, done.offset(), read -> UTF_8.decode(read.key()).toString()));
+    }
+  }
+
+  @Test
+  void aRefusedRecordIsKnownBeforeAnythingIsWritten() {
+    broker.createTopic("compacted", 2, "cleanup.policy", "compact");
+    RecordAppender appender = begin("compacted", false);
+
+    assertEquals(Optional.empty(), add(appender, "k"));
+    assertEquals(BrokerError.KEY_REQUIRED, add(appender, null).orElseThrow().error());
+    assertEquals(0, appender.topic().endOffsets());
+  }
+
+  @Test
+  void aFailedPartitionLeavesTheOthersTheirRecords() {
+    broker.createTopic("paused", 2);
+    RecordAppender appender = begin("paused", false);
+    appender.topic().partitions().getFirst().pauseAppends().join();
+    for (int partition : List.of(0, 1, 0, 1)) {
+      assertEquals(Optional.empty(), appender.add(partition, record("k").toBatch(HEAP)));
+    }
+
+    assertEquals(
+        List.of("Failed", "Done", "Failed", "Done"),
+        append(appender).stream().map(one -> one.getClass().getSimpleName()).toList());
+  }
+
+  @Test
+  void keylessRecordsTakeTurnsWhateverValidationsAndOtherTopicsDo() {
+    broker.createTopic("a", 2);
+    broker.createTopic("b", 2);
+    List<Integer> partitions = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      int validated = appendKeyless("a", true);
+      partitions.add(appendKeyless("a", false));
+      assertEquals(validated, partitions.getLast());
+      appendKeyless("b", false);
+    }
+    assertEquals(List.of(0, 1, 0, 1), partitions);
+  }
+
+  private static int appendKeyless(String topic, boolean validateOnly) {
+    RecordAppender appender = begin(topic, validateOnly);
+    assertEquals(Optional.empty(), add(appender, null).or(() -> add(appender, null)));
+    List<AppendedRecord> outcomes = append(appender);
+    assertEquals(outcomes.getFirst().partition(), outcomes.getLast().partition());
+    return outcomes.getFirst().partition();
+  }
+
+  private static RecordAppender begin(String topic, boolean validateOnly) {
+    var to =
+        new Destination(
+            topic,
+            OptionalInt.empty(),
+            KeyPlacement.always(ClientHash.MURMUR2),
+            validateOnly,
+            broker.controls().security().quotas().produce());
+    var begun = RecordAppender.begin(broker.data().locator(), Caller.BROKER, to);
+    return ((Result.Done<RecordAppender>) begun).value();
+  }
+
+  private static RawRecord record(@Nullable String key) {
+    return new RawRecord(
+        1, key == null ? null : UTF_8.encode(key), ByteBuffer.allocate(100), _ -> {});
+  }
+
+  private static Optional<Refusal> add(RecordAppender appender, @Nullable String key) {
+    RawRecord record = record(key);
+    return appender.add(record, record.toBatch(HEAP));
+  }
+
+  private static List<AppendedRecord> append(RecordAppender appender) {
+    return appender.append(Durability.FLUSHED, HEAP).join();
+  }
+}
