@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -255,5 +256,10 @@ public final class DataServer {
 
   public NetMemory memory() {
     return dependencies.memory();
+  }
+
+  /** Returns space in the spool for a request that has arrived at another port. */
+  public SpooledFrame newSpooledFrame(Executor eventLoop, int maxBytes) {
+    return new SpooledFrame(dependencies.spooler(), eventLoop, maxBytes, maxBytes);
   }
 }

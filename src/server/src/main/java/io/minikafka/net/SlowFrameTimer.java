@@ -12,9 +12,9 @@ import java.util.function.Consumer;
  * <p>Only a produce request moves, and only after its client has logged in. Once it is complete, it
  * queues again with its original age.
  */
-final class SlowFrameTimer {
+public final class SlowFrameTimer {
   /** Enough for a request of the default size on a local network. */
-  static final long GRACE_MS = 50;
+  public static final long GRACE_MS = 50;
 
   /** A pause of the broker, as under a CPU limit, uses up only one step of the grace period. */
   private static final int GRACE_STEPS = 5;

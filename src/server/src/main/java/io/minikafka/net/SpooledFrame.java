@@ -10,12 +10,12 @@ import java.util.function.Consumer;
 /**
  * A frame that has left memory while it arrives. The spool holds the content of its buffer,
  * followed by the rest of the frame as the client sent it. Once that is complete, or a write has
- * failed, the decoder reads it all back.
+ * failed, the decoder reads it all back. The body of an HTTP send is spooled in the same way.
  *
  * <p>Event loop only. One operation runs at a time, and its buffer must stay untouched until {@code
  * done} receives its outcome.
  */
-final class SpooledFrame {
+public final class SpooledFrame {
   /** No limit counts the buffer for an oversized frame's input, so it is small. */
   private static final int INPUT_BYTES = 32 << 10;
 
@@ -65,7 +65,7 @@ final class SpooledFrame {
   }
 
   /** Consumes those of the readable bytes that belong to this frame, or none if the write fails. */
-  void append(ByteBuf from, Consumer<Boolean> done) {
+  public void append(ByteBuf from, Consumer<Boolean> done) {
     int bytes = Math.min(from.readableBytes(), missingBytes);
     ByteBuffer content = from.nioBuffer(from.readerIndex(), bytes);
     run(
@@ -83,7 +83,7 @@ final class SpooledFrame {
   }
 
   /** Reads the next bytes back: first into the frame's buffer, and then into {@link #input}. */
-  void read(ByteBuf frame, Consumer<Boolean> done) {
+  public void read(ByteBuf frame, Consumer<Boolean> done) {
     if (bufferBytes == 0 && input.capacity() == 0) {
       input = frame.alloc().directBuffer(INPUT_BYTES);
     }
@@ -109,7 +109,7 @@ final class SpooledFrame {
     return unreadBytes == 0 && !input.isReadable();
   }
 
-  void close() {
+  public void close() {
     hold(0);
     input.release();
     spooler.submit(entry::close, _ -> {});

@@ -231,6 +231,21 @@ public final class EmbeddedBroker implements AutoCloseable {
     bench.disk.beforeForce = _ -> hook.run();
   }
 
+  /** A step that may block or fail. */
+  public interface DiskHook {
+    void run() throws IOException;
+  }
+
+  /** From now on, each write to the file for slow requests first runs this. */
+  public void beforeSpoolWrite(DiskHook hook) {
+    bench.disk.beforeWrite =
+        file -> {
+          if (file.endsWith("request.tmp")) {
+            hook.run();
+          }
+        };
+  }
+
   /** Blocks the fsyncs of the matching files until the latch is counted down. */
   CountDownLatch holdFsyncs(Predicate<Path> files) {
     var released = new CountDownLatch(1);

@@ -82,13 +82,13 @@ public class CallAdmission {
    */
   private static long unboundedJobBytes(RoutingContext routing) {
     HttpServerRequest request = routing.request();
-    return request.headers().contains(HttpHeaders.UPGRADE) && routing.get(BODY_IS_READ) == null
+    return request.headers().contains(HttpHeaders.UPGRADE) && !routing.get(BODY_IS_READ, false)
         ? request.bytesRead()
         : 0;
   }
 
-  /** Records that a route for jobs now takes each chunk of the body as it arrives. */
-  public static void onBodyResumed(RoutingContext routing) {
-    routing.put(BODY_IS_READ, true);
+  /** Records whether a route for jobs takes each chunk of the body as it arrives. */
+  public static void setBodyIsRead(RoutingContext routing, boolean isRead) {
+    routing.put(BODY_IS_READ, isRead);
   }
 }

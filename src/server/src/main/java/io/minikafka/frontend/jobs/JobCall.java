@@ -10,6 +10,7 @@ import io.minikafka.frontend.http.CallAdmission;
 import io.minikafka.frontend.http.HttpCall;
 import io.minikafka.frontend.http.JobPaths;
 import io.minikafka.net.DataServer;
+import io.minikafka.net.SpooledFrame;
 import io.minikafka.net.memory.NetMemory;
 import io.minikafka.result.Refusal;
 import io.minikafka.security.acl.Operation;
@@ -113,6 +114,11 @@ final class JobCall extends HttpCall<JobError> {
     return Objects.requireNonNull(server).memory();
   }
 
+  SpooledFrame newSpooledFrame(int maxBytes) {
+    return Objects.requireNonNull(server)
+        .newSpooledFrame(task -> loop().runOnContext(_ -> task.run()), maxBytes);
+  }
+
   /** Checks the login and the ACLs as they are now, so call it again after a long wait. */
   void authorize(Operation operation, ResourceType type, String name) {
     checkLogin();
@@ -141,10 +147,15 @@ final class JobCall extends HttpCall<JobError> {
       continued = true;
       response().writeContinue();
     }
-    CallAdmission.onBodyResumed(routing);
+    CallAdmission.setBodyIsRead(routing, true);
     if (!request().isEnded()) {
       request().resume();
     }
+  }
+
+  void pauseBody() {
+    CallAdmission.setBodyIsRead(routing, false);
+    request().pause();
   }
 
   private boolean awaitsContinue() {

@@ -1,6 +1,8 @@
 package io.minikafka.frontend.jobs;
 
 import io.minikafka.broker.records.scan.RawRecord;
+import io.minikafka.net.SlowFrameTimer;
+import io.minikafka.net.SpooledFrame;
 import io.minikafka.net.memory.NetMemory;
 import io.minikafka.net.memory.Reservation;
 import io.minikafka.record.BatchCheck;
@@ -16,53 +18,78 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The memory of one send, outside the heap: first its body, then its batch. Like a frame of the
- * data port, a body reserves its whole length in {@link NetMemory} before it is read, so it never
- * waits half read. Runs on the call's event loop.
+ * The memory of one send, outside the heap: first its body, then its batch. It shares {@link
+ * NetMemory} and the spool with the frames of the data port. Runs on the call's event loop.
+ *
+ * <ol>
+ *   <li>While the body arrives, only the buffer for the bytes so far is counted. Those bytes move
+ *       to the spool if they are many and memory is short, or if others wait for memory after a
+ *       slow frame's grace period. If the disk refuses them, they stay in memory.
+ *   <li>The complete body reserves its length like a frame. If it has to wait, it waits in the
+ *       spool, so waiting bodies cannot hold the memory that they wait for.
+ *   <li>With its reservation, it reads back what it has spooled.
+ * </ol>
+ *
+ * <p>A body that finds free memory never touches the disk.
  */
 final class RequestBody {
   static final int MAX_BYTES = 1 << 20;
 
-  /** The HTTP server holds up to 128 KiB of a waiting body on the heap. */
+  /** How many bodies may wait for the disk. The HTTP server holds up to 128 KiB of each. */
   static final int MAX_WAITING = 24;
 
-  /**
-   * A waiting body keeps 64 KiB of its connection's window, which the bodies that have memory need
-   * too. A window is renewed only when half of it has been read, so those that wait must fit twice.
-   */
-  private static final int HTTP2_WINDOW_BYTES = 2 * (MAX_WAITING + 1) * (64 << 10);
+  /** An arriving body may have this much in memory, even beyond the limit. */
+  private static final int SMALL_BYTES = 16 << 10;
 
   private static final String NO_MEMORY = "The broker has no free memory for the body; retry";
 
   private final JobCall call;
   private final NetMemory memory;
   private final Semaphore waitingPlaces;
+  private final long otherBytes;
+  private final long arrival;
 
   /** Negative if the client does not announce it. */
   private final long length;
 
-  private final Reservation reservation;
+  private int receivedBytes;
+
+  /** The received bytes that follow those in the spool. Its capacity is counted. */
+  private ByteBuf tail = Unpooled.EMPTY_BUFFER;
+
+  private @Nullable SpooledFrame spooled;
+  private boolean writing;
+  private boolean writeFailed;
+  private boolean graceRunning;
+  private boolean paused;
+  private boolean hasPlace;
+
+  /** Set when the body is complete. */
+  private @Nullable Reservation reservation;
+
+  private boolean granted;
+
+  /** The whole body, and later its batch. The reservation covers it. */
   private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
+
   private CompletableFuture<?> inUse = CompletableFuture.completedFuture(null);
-  private boolean waiting;
+  private Runnable onRead = () -> {};
 
   /**
    * @param otherBytes the size of the record without its value
    * @param waitingPlaces shared by all bodies, with {@link #MAX_WAITING} permits
    */
   RequestBody(JobCall call, long otherBytes, Semaphore waitingPlaces) {
-    this.waitingPlaces = waitingPlaces;
     this.call = call;
     this.memory = call.memory();
+    this.waitingPlaces = waitingPlaces;
+    this.otherBytes = otherBytes;
+    this.arrival = memory.nextArrival();
     this.length = announcedLength(call.request());
     checkLength(length);
-    this.reservation =
-        new Reservation(
-            otherBytes + (length < 0 ? MAX_BYTES : length),
-            memory.nextArrival(),
-            () -> call.loop().runOnContext(_ -> call.step(this::startReading)));
   }
 
   private static long announcedLength(HttpServerRequest request) {
@@ -81,63 +108,181 @@ final class RequestBody {
     }
   }
 
-  /** Continues with a step once the whole body has arrived. */
+  /** Continues with a step once the whole body is in memory. */
   void read(long timeoutMs, Consumer<ByteBuffer> next) {
     Vertx vertx = call.loop().owner();
     long timer = vertx.setTimer(timeoutMs, _ -> call.step(() -> timeOut(timeoutMs)));
-    Runnable onComplete =
+    onRead =
         () -> {
           vertx.cancelTimer(timer);
-          if (length >= 0 && bytes.readableBytes() != length) {
-            throw JobError.badRequest("The body's length differs from Content-Length");
-          }
+          dropParts();
           next.accept(bytes.nioBuffer());
         };
-    call.request().handler(chunk -> call.step(() -> append(chunk)));
-    call.request().endHandler(_ -> call.step(onComplete));
-    boolean granted = memory.reserve(reservation, false);
     call.onEnd(() -> {
       vertx.cancelTimer(timer);
-      stopWaiting();
+      dropParts();
       var _ = inUse.whenComplete((_, _) -> release());
     });
-    if (granted) {
-      startReading();
-    } else {
-      startWaiting();
+    call.request().handler(chunk -> call.step(() -> receive(chunk)));
+    call.request().endHandler(_ -> call.step(this::reserve));
+    call.resumeBody();
+  }
+
+  private void receive(Buffer chunk) {
+    receivedBytes += chunk.length();
+    checkLength(receivedBytes);
+    appendToTail(Unpooled.wrappedBuffer(chunk.getBytes()));
+    if (receivedBytes == length) {
+      return;
+    }
+    startGrace();
+    if (tail.readableBytes() > SMALL_BYTES && memory.isShort()) {
+      if (!writing && !writeFailed) {
+        spool();
+      } else if (memory.isNearlyFull()) {
+        pause();
+      }
     }
   }
 
-  private void startWaiting() {
-    waiting = waitingPlaces.tryAcquire();
-    if (!waiting) {
+  /** The buffer at most doubles, so that a large body is not copied for each chunk. */
+  private void appendToTail(ByteBuf more) {
+    int had = tail.capacity();
+    int needed = tail.readableBytes() + more.readableBytes();
+    if (needed > had) {
+      long toCome = Math.max(0, (length < 0 ? MAX_BYTES : length) - receivedBytes);
+      int capacity = Math.clamp(2L * had, needed, needed + (int) toCome);
+      tail = had == 0 ? allocate(capacity) : tail.capacity(capacity);
+      memory.addToFrames(capacity - had);
+    }
+    tail.writeBytes(more);
+  }
+
+  private void startGrace() {
+    if (!graceRunning && !writeFailed && tail.isReadable()) {
+      graceRunning = true;
+      call.loop().owner().setTimer(SlowFrameTimer.GRACE_MS, _ -> call.step(this::endGrace));
+    }
+  }
+
+  private void endGrace() {
+    graceRunning = false;
+    if (reservation == null) {
+      if (memory.isContended() && !writing && !writeFailed && tail.isReadable()) {
+        spool();
+      }
+      startGrace();
+    }
+  }
+
+  /** Further chunks go into a new tail meanwhile. */
+  private void spool() {
+    ByteBuf part = tail;
+    tail = Unpooled.EMPTY_BUFFER;
+    writing = true;
+    spooled = spooled == null ? call.newSpooledFrame(MAX_BYTES) : spooled;
+    spooled.append(
+        part,
+        succeeded -> {
+          writing = false;
+          writeFailed = !succeeded;
+          ByteBuf unused = part;
+          if (writeFailed && !call.isOver()) {
+            unused = tail;
+            tail = part;
+            appendToTail(unused);
+          }
+          free(unused);
+          call.step(this::onSpooled);
+        });
+  }
+
+  private void onSpooled() {
+    if (reservation != null) {
+      advance();
+    } else if (paused) {
+      // A fast sender keeps its place until it has caught up, so that it is not refused halfway.
+      paused = false;
+      if (!writeFailed) {
+        spool();
+      }
+      call.resumeBody();
+    } else {
+      leavePlace();
+    }
+  }
+
+  /** Stops reading until the disk has taken the previous bytes. */
+  private void pause() {
+    hasPlace = hasPlace || waitingPlaces.tryAcquire();
+    if (!hasPlace || writeFailed) {
       throw JobError.unavailable(NO_MEMORY);
     }
-    if (call.request().version() == HttpVersion.HTTP_2) {
-      call.request().connection().setWindowSize(HTTP2_WINDOW_BYTES);
-    }
+    paused = true;
+    call.pauseBody();
   }
 
-  private void stopWaiting() {
-    if (waiting) {
-      waiting = false;
+  private void leavePlace() {
+    if (hasPlace) {
+      hasPlace = false;
       waitingPlaces.release();
     }
   }
 
-  private void startReading() {
-    stopWaiting();
-    bytes = PooledByteBufAllocator.DEFAULT.directBuffer((int) Math.max(0, length), MAX_BYTES);
-    call.resumeBody();
+  private void reserve() {
+    if (length >= 0 && receivedBytes != length) {
+      throw JobError.badRequest("The body's length differs from Content-Length");
+    }
+    leavePlace();
+    Runnable onGranted =
+        () -> {
+          granted = true;
+          advance();
+        };
+    reservation =
+        new Reservation(
+            otherBytes + receivedBytes,
+            arrival,
+            () -> call.loop().runOnContext(_ -> call.step(onGranted)));
+    granted = memory.reserve(reservation, true);
+    advance();
   }
 
-  private void append(Buffer chunk) {
-    checkLength((long) bytes.readableBytes() + chunk.length());
-    bytes.writeBytes(chunk.getBytes());
+  /** Takes the next step with a complete body. */
+  private void advance() {
+    if (writing) {
+      return;
+    }
+    if (granted && spooled != null) {
+      readBack(spooled);
+    } else if (granted) {
+      bytes = tail;
+      tail = Unpooled.EMPTY_BUFFER;
+      memory.release(bytes.capacity());
+      onRead.run();
+    } else if (tail.isReadable() && !writeFailed) {
+      spool();
+    }
+  }
+
+  private void readBack(SpooledFrame from) {
+    var read = new CompletableFuture<Boolean>();
+    bytes = allocate(receivedBytes);
+    inUse = read;
+    from.read(bytes, read::complete);
+    call.await(
+        read,
+        succeeded -> {
+          if (!succeeded) {
+            throw JobError.unavailable("The broker cannot read the body's temporary file; retry");
+          }
+          bytes.writeBytes(tail);
+          onRead.run();
+        });
   }
 
   private void timeOut(long timeoutMs) {
-    throw waiting
+    throw paused || reservation != null
         ? JobError.unavailable(NO_MEMORY)
         : new JobError(
             408,
@@ -150,7 +295,7 @@ final class RequestBody {
     ByteBuf body = bytes.retain();
     try {
       return record.toBatch((size, _) -> {
-        ByteBuf batch = PooledByteBufAllocator.DEFAULT.directBuffer((int) size);
+        ByteBuf batch = allocate((int) size);
         bytes.release();
         bytes = batch.writeZero((int) size);
         return MemorySegment.ofBuffer(bytes.nioBuffer());
@@ -165,9 +310,31 @@ final class RequestBody {
     inUse = appended;
   }
 
+  private static ByteBuf allocate(int capacity) {
+    return PooledByteBufAllocator.DEFAULT.directBuffer(capacity);
+  }
+
+  private void free(ByteBuf counted) {
+    memory.release(counted.capacity());
+    counted.release();
+  }
+
+  /** Frees all that the body has used while it arrived, except a buffer that is being written. */
+  private void dropParts() {
+    leavePlace();
+    free(tail);
+    tail = Unpooled.EMPTY_BUFFER;
+    if (spooled != null) {
+      spooled.close();
+      spooled = null;
+    }
+  }
+
   /** Any thread. */
   private void release() {
     bytes.release();
-    memory.cancel(reservation);
+    if (reservation != null) {
+      memory.cancel(reservation);
+    }
   }
 }

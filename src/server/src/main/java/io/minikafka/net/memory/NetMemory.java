@@ -138,6 +138,11 @@ public final class NetMemory implements BufferPool {
     return usedBytes() > limitBytes / 2;
   }
 
+  /** Whether so little memory is free that large frames will soon have to wait. */
+  public boolean isNearlyFull() {
+    return usedBytes() > limitBytes / 4 * 3;
+  }
+
   /** Whether any frame waits for memory. */
   public boolean isContended() {
     return waiting() > 0;

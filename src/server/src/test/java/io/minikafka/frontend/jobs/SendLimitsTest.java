@@ -3,10 +3,12 @@ package io.minikafka.frontend.jobs;
 import static io.minikafka.frontend.jobs.SendTest.assertError;
 import static io.minikafka.frontend.jobs.SendTest.header;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.net.BufferLeaks;
 import io.minikafka.net.http.HttpSettings;
 import io.minikafka.net.memory.NetMemory;
@@ -22,12 +24,16 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bodies that are slow, incomplete, too large or too many. */
 @ExtendWith(BufferLeaks.class)
@@ -35,6 +41,10 @@ class SendLimitsTest {
   private static final String PATH = "/v1/topics/mails/records";
   private static final String HEAD = "POST " + PATH + " HTTP/1.1\r\nHost: h\r\n";
   private static final String HALF = HEAD + "Content-Length: 6\r\n\r\nabc";
+
+  /** No part of it repeats, so that bytes in the wrong order would show. */
+  private static final String LARGE =
+      IntStream.range(0, 50_000).mapToObj(Integer::toString).collect(joining(","));
 
   private EmbeddedBroker broker;
   private JobServer server;
@@ -132,19 +142,127 @@ class SendLimitsTest {
   }
 
   @Test
-  void bodiesWaitForMemoryUntilTooManyDo() throws Exception {
+  void onlyWhatHasArrivedIsCounted() throws Exception {
+    for (String length : List.of("Content-Length: 1000000", "Transfer-Encoding: chunked")) {
+      try (Socket _ = server.open(HEAD + length + "\r\n\r\n3\r\nabc\r\n")) {
+        Poll.await(() -> memory.usedBytes() > 0);
+        assertTrue(memory.usedBytes() < 20, length);
+      }
+      Poll.await(() -> memory.usedBytes() == 0);
+    }
+  }
+
+  @Test
+  void aBodyThatFindsFreeMemoryIsNotSpooled() {
+    var writes = new AtomicInteger();
+    broker.beforeSpoolWrite(writes::incrementAndGet);
+
+    assertEquals(200, server.post(PATH, "job").statusCode());
+    assertEquals(200, sendChunked(RequestBody.MAX_BYTES).statusCode());
+    assertEquals(0, writes.get());
+  }
+
+  @Test
+  void aStalledBodyLeavesMemoryWhenOthersWait() throws Exception {
+    try (Socket socket = server.open(HALF)) {
+      Poll.await(() -> memory.usedBytes() > 0);
+      memory.addToFrames(memory.limitBytes());
+      var frame = new Reservation(50_000, memory.nextArrival(), () -> {});
+      memory.reserve(frame, false);
+      Poll.await(() -> memory.usedBytes() == memory.limitBytes());
+
+      memory.cancel(frame);
+      memory.release(memory.limitBytes());
+      socket.getOutputStream().write("def".getBytes(UTF_8));
+      assertTrue(response(socket).startsWith("HTTP/1.1 200"));
+    }
+    assertEquals("abcdef", stored(0));
+  }
+
+  @Test
+  void completeBodiesWaitWithoutMemory() throws Exception {
     memory.addToFrames(memory.limitBytes());
     List<CompletableFuture<HttpResponse<String>>> waiting = new ArrayList<>();
-    for (int i = 0; i < RequestBody.MAX_WAITING; i++) {
-      waiting.add(
-          server.send(server.request(PATH).POST(BodyPublishers.ofString("j".repeat(50_000)))));
+    for (int i = 1; i <= 2 * RequestBody.MAX_WAITING; i++) {
+      waiting.add(server.send(server.request(PATH).POST(BodyPublishers.ofString(LARGE))));
+      Poll.await(() -> memory.waiting() == waiting.size());
     }
-    Poll.await(() -> memory.waiting() == RequestBody.MAX_WAITING);
-    assertError(503, "no free memory", server.post(PATH, "job"));
+    Poll.await(() -> memory.usedBytes() == memory.limitBytes());
 
     memory.release(memory.limitBytes());
     waiting.forEach(response -> assertEquals(200, response.join().statusCode()));
-    assertEquals(RequestBody.MAX_WAITING, logEnd());
+    for (int offset = 0; offset < waiting.size(); offset++) {
+      assertEquals(LARGE, stored(offset));
+    }
+  }
+
+  @Test
+  void bodiesWaitForAStalledDiskUntilTooManyDo() throws Exception {
+    var resumed = new CompletableFuture<Void>();
+    broker.beforeSpoolWrite(resumed::join);
+    memory.addToFrames(memory.limitBytes());
+    var responses =
+        Stream.generate(() -> server.request(PATH).POST(BodyPublishers.ofString(LARGE)))
+            .limit(RequestBody.MAX_WAITING + 1)
+            .map(server::send)
+            .toList();
+    try {
+      Poll.await(() -> server.responses.contains("send 503"));
+      assertTrue(memory.usedBytes() - memory.limitBytes() <= responses.size() * (64L << 10));
+    } finally {
+      memory.release(memory.limitBytes());
+      resumed.complete(null);
+    }
+    List<Integer> statuses = responses.stream().map(one -> one.join().statusCode()).toList();
+    assertEquals(RequestBody.MAX_WAITING, Collections.frequency(statuses, 200), "" + statuses);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aBodyThatTheDiskRefusesStaysInMemoryWhileItFits(int goodWrites) throws Exception {
+    var writes = new AtomicInteger();
+    broker.beforeSpoolWrite(() -> {
+      if (writes.getAndIncrement() >= goodWrites) {
+        throw new IOException("No space left on device");
+      }
+    });
+    long half = memory.limitBytes() / 2;
+    memory.addToFrames(half);
+    String head = HEAD + "Content-Length: %d\r\n\r\n".formatted(LARGE.length() + 1);
+    try (Socket socket = server.open(head + LARGE.substring(0, 20_000))) {
+      Poll.await(() -> writes.get() == 1 && (goodWrites == 0 || memory.usedBytes() < half + 9000));
+      socket.getOutputStream().write(LARGE.substring(20_000).getBytes(UTF_8));
+      Poll.await(() -> writes.get() > goodWrites);
+      socket.getOutputStream().write('!');
+      assertTrue(response(socket).startsWith("HTTP/1.1 200"));
+    }
+    assertEquals(LARGE + "!", stored(0));
+
+    memory.addToFrames(half);
+    assertError(503, "no free memory", server.post(PATH, LARGE));
+    memory.release(2 * half);
+  }
+
+  @Test
+  void aDisconnectDuringASpoolWriteKeepsItsMemoryUntilItsEnd() throws Exception {
+    var reached = new CompletableFuture<Void>();
+    var resumed = new CompletableFuture<Void>();
+    broker.beforeSpoolWrite(() -> {
+      reached.complete(null);
+      resumed.join();
+    });
+    memory.addToFrames(memory.limitBytes());
+    try {
+      try (Socket _ = server.open(HALF + "def")) {
+        Poll.await(reached::isDone);
+      }
+      Poll.await(() -> memory.waiting() == 0);
+      assertEquals(memory.limitBytes() + 6, memory.usedBytes());
+    } finally {
+      memory.release(memory.limitBytes());
+      resumed.complete(null);
+    }
+    assertEquals(0, logEnd());
   }
 
   @Test
@@ -222,6 +340,14 @@ class SendLimitsTest {
       text.append((char) next);
     }
     return text.toString();
+  }
+
+  private String stored(long offset) {
+    return JobError.orThrow(
+        RawRecord.read(
+            JobError.orThrow(broker.data().locator().locate("mails", 0)),
+            offset,
+            record -> UTF_8.decode(record.value()).toString()));
   }
 
   private long logEnd() {
