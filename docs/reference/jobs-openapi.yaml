@@ -70,6 +70,7 @@ paths:
         "404": {$ref: "#/components/responses/UnknownTopic"}
         "405": {$ref: "#/components/responses/NotPost"}
         "408": {$ref: "#/components/responses/SlowBody"}
+        "409": {$ref: "#/components/responses/OtherHash"}
         "413": {$ref: "#/components/responses/TooLarge"}
         "414": {$ref: "#/components/responses/LongUrl"}
         "429": {$ref: "#/components/responses/TooMany"}
@@ -276,6 +277,9 @@ components:
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
     Conflict:
       description: The group is not a share group, has renewal disabled, or is new to a used topic and needs `group reset`.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    OtherHash:
+      description: The record is a tombstone, and another hash probably placed its key.
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
     Gone:
       description: The receipt's lock, group or topic is gone. A repeated accept gets this too.

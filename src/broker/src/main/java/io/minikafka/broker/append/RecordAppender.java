@@ -2,6 +2,8 @@ package io.minikafka.broker.append;
 
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.records.keys.KeyPlacement;
+import io.minikafka.broker.records.keys.TopicKeys;
 import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.caller.Caller;
 import io.minikafka.codec.Bytes;
@@ -14,6 +16,7 @@ import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SegmentAllocator;
 import java.nio.ByteBuffer;
@@ -24,10 +27,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.LongConsumer;
 
 /**
  * Appends the records of one request to one topic. Used once, by one thread at a time.
@@ -41,23 +48,22 @@ import java.util.function.IntFunction;
  * </ol>
  */
 public final class RecordAppender {
-  /** Only for records that are on the heap anyway. */
-  public static final SegmentAllocator HEAP =
-      (size, _) -> MemorySegment.ofArray(new byte[(int) size]);
-
   /** How often each topic has changed its partition for records without a key. */
   private static final Map<Partition, Integer> TURNS =
       Collections.synchronizedMap(new WeakHashMap<>());
 
-  private final Caller caller;
   private final Topic topic;
-  private final Destination to;
+  private final OptionalInt fixedPartition;
+  private final KeyPlacement keys;
+  private final boolean validateOnly;
+  private final LongConsumer charge;
   private final List<Batch> batches = new ArrayList<>();
 
   /** By partition, the batch that takes its next record. */
   private final Map<Integer, Batch> open = new HashMap<>();
 
   private final List<Slot> slots = new ArrayList<>();
+  private SegmentAllocator memory = (size, _) -> MemorySegment.ofArray(new byte[(int) size]);
   private boolean isOrdered;
   private int keyless = -1;
   private long bytes;
@@ -86,25 +92,39 @@ public final class RecordAppender {
     }
   }
 
-  private RecordAppender(Caller caller, Topic topic, Destination to) {
-    this.caller = caller;
+  private RecordAppender(
+      Topic topic, OptionalInt partition, KeyPlacement keys, boolean trial, LongConsumer charge) {
     this.topic = topic;
-    this.to = to;
+    this.fixedPartition = partition;
+    this.keys = keys;
+    this.validateOnly = trial;
+    this.charge = charge;
+  }
+
+  /** For records that the broker itself writes, which no quota covers. */
+  public static RecordAppender forBroker(Target to) {
+    var keys = KeyPlacement.always(TopicKeys.DEFAULT);
+    return new RecordAppender(to.topic(), OptionalInt.of(to.number()), keys, false, _ -> {});
   }
 
   /** A caller over its quota is refused, because a delayed request would hold its memory. */
   public static Result<RecordAppender> begin(Locator locator, Caller caller, Destination to) {
     int delayMs = to.delayMs(caller);
-    return delayMs > 0
-        ? Result.refused(
-            BrokerError.THROTTLED,
-            "The produce quota is exceeded; retry in %d ms".formatted(delayMs))
-        : locator
-            .locate(to.topic(), to.partition().orElse(0))
-            .flatMap(target ->
-                Appender.checkTopic(target.topic())
-                    .map(Result::<RecordAppender>refused)
-                    .orElseGet(() -> Result.done(new RecordAppender(caller, target.topic(), to))));
+    if (delayMs > 0) {
+      return Result.refused(
+          BrokerError.THROTTLED,
+          "The produce quota is exceeded; retry in %d ms".formatted(delayMs));
+    }
+    // A validation must not use up the quota that the append itself then needs.
+    LongConsumer charge =
+        to.validateOnly() ? _ -> {} : n -> to.quota().charge(caller.principal(), n);
+    return locator
+        .locate(to.topic(), to.partition().orElse(0))
+        .map(Target::topic)
+        .flatMap(topic ->
+            Appender.checkTopic(topic).map(Result::<Topic>refused).orElse(Result.done(topic)))
+        .map(topic ->
+            new RecordAppender(topic, to.partition(), to.keys(), to.validateOnly(), charge));
   }
 
   /**
@@ -120,7 +140,7 @@ public final class RecordAppender {
     return topic;
   }
 
-  /** The size of the batches so far. */
+  /** The size of the records so far, also of refused ones, whose memory is still in use. */
   public long bytes() {
     return bytes;
   }
@@ -132,16 +152,17 @@ public final class RecordAppender {
 
   /** Returns the topic's partitions in turn. A validation does not use up a turn. */
   public int nextPartition() {
-    int step = to.validateOnly() ? 0 : 1;
+    int step = validateOnly ? 0 : 1;
     int turn = TURNS.merge(topic.partitions().getFirst(), step, Integer::sum) - step;
     return Integer.remainderUnsigned(turn, topic.partitions().size());
   }
 
-  /**
-   * Adds a record, or returns why it is left out. Records without a key share one partition.
-   *
-   * @param encoded from {@link RawRecord#toBatch}; its memory is in use until the append has ended
-   */
+  /** Adds a record, or returns why it is left out. Records without a key share one partition. */
+  public Optional<Refusal> add(RawRecord record) {
+    return add(record, record.toBatch(memory));
+  }
+
+  /** Adds a record that the caller has encoded, in memory that it keeps until the append ends. */
   public Optional<Refusal> add(RawRecord record, BatchCheck encoded) {
     return switch (place(record)) {
       case Result.Done<Integer>(Integer partition) -> add(partition, encoded);
@@ -151,27 +172,29 @@ public final class RecordAppender {
 
   private Result<Integer> place(RawRecord record) {
     ByteBuffer key = record.key();
-    if (to.partition().isPresent()) {
-      return Result.done(to.partition().getAsInt());
+    if (fixedPartition.isPresent()) {
+      return Result.done(fixedPartition.getAsInt());
     }
     if (key != null) {
-      return to.keys().partition(topic, Bytes.of(key).toArray(), record.value() == null);
+      return keys.partition(topic, Bytes.of(key).toArray(), record.value() == null);
     }
     keyless = keyless < 0 ? nextPartition() : keyless;
     return Result.done(keyless);
   }
 
   /** Adds a record to a partition that the caller has chosen. */
-  public Optional<Refusal> add(int partition, BatchCheck encoded) {
+  public Optional<Refusal> add(int partition, RawRecord record) {
+    return add(partition, record.toBatch(memory));
+  }
+
+  private Optional<Refusal> add(int partition, BatchCheck encoded) {
     var target = new Target(topic, topic.partitions().get(partition));
     return switch (encoded) {
       case BatchCheck.Refused(String reason) ->
           Optional.of(Refusal.of(BrokerError.MESSAGE_TOO_LARGE, reason));
       case CheckedBatch one -> {
         Optional<Refusal> refusal = check(target, one);
-        if (refusal.isEmpty()) {
-          accept(target, one);
-        }
+        refusal.ifPresentOrElse(_ -> bytes += one.bytes(), () -> accept(target, one));
         yield refusal;
       }
     };
@@ -181,7 +204,7 @@ public final class RecordAppender {
     Optional<Refusal> refusal = target.partition().checkAppend(one).map(why -> named(target, why));
     var state = target.partition().snapshot();
     // Otherwise the append reports it, and the other partitions get their records.
-    return refusal.isEmpty() && state.isOffline() && (isOrdered || to.validateOnly())
+    return refusal.isEmpty() && state.isOffline() && (isOrdered || validateOnly)
         ? Optional.of(
             Refusal.of(
                 BrokerError.STORAGE_FAILED, target.text() + " is offline: " + state.offline()))
@@ -202,21 +225,31 @@ public final class RecordAppender {
     batch.entries.add(entry.order(ByteOrder.LITTLE_ENDIAN));
     batch.bytes += added;
     bytes += added;
-    // A validation must not use up the quota that the append itself then needs.
-    if (!to.validateOnly()) {
-      to.quota().charge(caller.principal(), added);
-    }
+    charge.accept(added);
+  }
+
+  /**
+   * Runs {@code fill}, which adds the records and may block, and appends them. Their bytes stay off
+   * the heap, because a stored record can be larger than the free heap.
+   */
+  @SuppressWarnings("MustBeClosedChecker") // The arena is closed when the appends have ended.
+  public CompletableFuture<List<AppendedRecord>> appendOffHeap(
+      Durability wanted, Executor executor, Consumer<RecordAppender> fill) {
+    Arena arena = Arena.ofShared();
+    memory = arena;
+    return CompletableFuture.runAsync(() -> fill.accept(this), executor)
+        .thenCompose(_ -> append(wanted))
+        // Closing a shared arena stops every thread briefly; not on a flush thread.
+        .whenCompleteAsync((_, _) -> arena.close(), executor);
   }
 
   /**
    * Appends the batches. None starts after a known failure in its partition. Never blocks.
    *
-   * @param memory for batches of several records; in use until the result completes
    * @return the outcome of each record, in the order in which they were added
    */
-  public CompletableFuture<List<AppendedRecord>> append(
-      Durability wanted, SegmentAllocator memory) {
-    if (to.validateOnly()) {
+  public CompletableFuture<List<AppendedRecord>> append(Durability wanted) {
+    if (validateOnly) {
       batches.forEach(
           batch -> batch.outcome.complete(_ -> new AppendedRecord.Checked(batch.to.number())));
     } else {

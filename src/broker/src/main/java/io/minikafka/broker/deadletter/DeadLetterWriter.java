@@ -1,5 +1,7 @@
 package io.minikafka.broker.deadletter;
 
+import io.minikafka.broker.append.AppendedRecord;
+import io.minikafka.broker.append.RecordAppender;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.coordinator.Coordinator;
@@ -9,7 +11,7 @@ import io.minikafka.group.share.OffsetRange;
 import io.minikafka.group.share.ShareProtocol;
 import io.minikafka.group.share.ShareProtocol.Failures;
 import io.minikafka.group.share.ShareRequest;
-import io.minikafka.partition.AppendResult;
+import io.minikafka.partition.Durability;
 import io.minikafka.partition.NonBlockingReader;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
@@ -225,12 +227,13 @@ final class DeadLetterWriter {
       Failures failures, Target source, Topic topic, String signingKey) {
     var letters = new LetterBuilder(failures, source, wallClock.millis(), signingKey);
     Partition partition = topic.partitions().get(source.number() % topic.partitions().size());
-    return Appends.durably(partition, executor, out -> fill(letters, out))
+    return RecordAppender.forBroker(new Target(topic, partition))
+        .appendOffHeap(Durability.FLUSHED, executor, out -> fill(letters, out))
         .thenCompose(results -> finish(failures, letters, results));
   }
 
   /** A record in the bucket is left to a later pass, which the end of its download starts. */
-  private void fill(LetterBuilder letters, Appends out) {
+  private void fill(LetterBuilder letters, RecordAppender out) {
     try {
       reader.read(
           this::wake,
@@ -244,13 +247,13 @@ final class DeadLetterWriter {
   }
 
   private CompletableFuture<Result<GroupResult>> finish(
-      Failures failures, LetterBuilder letters, List<AppendResult> results) {
+      Failures failures, LetterBuilder letters, List<AppendedRecord> results) {
     List<OffsetRange> durable = new ArrayList<>();
     Optional<String> problem = letters.problem();
     for (int i = 0; i < results.size(); i++) {
       long offset = letters.offsets().get(i);
-      if (results.get(i) instanceof AppendResult.Refused refused) {
-        problem = Optional.of(refused.message());
+      if (results.get(i) instanceof AppendedRecord.Failed failed) {
+        problem = Optional.of(failed.refusal().message());
       } else {
         durable.add(new OffsetRange(offset, offset + 1));
       }

@@ -1,6 +1,7 @@
 package io.minikafka.broker.deadletter;
 
 import io.minikafka.TopicIds;
+import io.minikafka.broker.append.RecordAppender;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.broker.records.scan.Skipped;
@@ -56,7 +57,7 @@ final class LetterBuilder {
         .forEach(due::add);
   }
 
-  void fill(Appends out) {
+  void fill(RecordAppender out) {
 
     while (hasNext(out)) {
       long next =
@@ -80,11 +81,11 @@ final class LetterBuilder {
     return problem;
   }
 
-  private boolean hasNext(Appends out) {
+  private boolean hasNext(RecordAppender out) {
     return !due.isEmpty() && problem.isEmpty() && out.bytes() < MAX_BYTES;
   }
 
-  private boolean visit(Appends out, long offset, RawRecord record) {
+  private boolean visit(RecordAppender out, long offset, RawRecord record) {
     addWithoutCopies(out, offset, COMPACTED);
     if (hasNext(out) && due.getFirst().offset() == offset) {
       var timestamp = OptionalLong.of(record.timestamp());
@@ -102,7 +103,7 @@ final class LetterBuilder {
     return hasNext(out);
   }
 
-  private void skip(Appends out, Skipped range) {
+  private void skip(RecordAppender out, Skipped range) {
     addWithoutCopies(out, range.from(), COMPACTED);
     switch (range.reason()) {
       case DELETED, LOST -> addWithoutCopies(out, range.to(), "the record was deleted");
@@ -111,17 +112,17 @@ final class LetterBuilder {
     }
   }
 
-  private void addWithoutCopies(Appends out, long end, String why) {
+  private void addWithoutCopies(RecordAppender out, long end, String why) {
     while (hasNext(out) && due.getFirst().offset() < end) {
       addWithoutCopy(out, OptionalLong.empty(), failures.config().deadLetterCopies() ? why : "");
     }
   }
 
-  private void addWithoutCopy(Appends out, OptionalLong timestamp, String why) {
+  private void addWithoutCopy(RecordAppender out, OptionalLong timestamp, String why) {
     advance(add(out, timestamp, due.getFirst().letter(nowMs, why)));
   }
 
-  private Optional<Refusal> add(Appends out, OptionalLong timestamp, RawRecord letter) {
+  private Optional<Refusal> add(RecordAppender out, OptionalLong timestamp, RawRecord letter) {
     var id = new RecordId(TopicIds.original(source.topic().id()), timestamp);
     return out.add(LetterSignature.sign(signingKey, id.addTo(letter)));
   }

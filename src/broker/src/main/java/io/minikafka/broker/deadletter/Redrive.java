@@ -1,6 +1,8 @@
 package io.minikafka.broker.deadletter;
 
 import io.minikafka.PartitionId;
+import io.minikafka.broker.append.AppendedRecord;
+import io.minikafka.broker.append.RecordAppender;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.coordinator.Coordinator;
@@ -8,7 +10,7 @@ import io.minikafka.group.GroupEvent;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.share.OffsetRange;
 import io.minikafka.group.share.ShareRequest;
-import io.minikafka.partition.AppendResult;
+import io.minikafka.partition.Durability;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import java.util.ArrayDeque;
@@ -44,13 +46,14 @@ record Redrive(
   private CompletableFuture<Result<GroupResult>> append(Deque<RedrivePlan.Copy> due) {
     List<RedrivePlan.Copy> added = new ArrayList<>();
     List<Refusal> errors = new ArrayList<>();
-    Consumer<Appends> fill =
+    Consumer<RecordAppender> fill =
         out -> {
           while (!due.isEmpty() && errors.isEmpty() && out.bytes() < MAX_BYTES) {
             addFromOnePartition(due, out, added, errors);
           }
         };
-    return Appends.durably(due.getFirst().to().partition(), executor, fill)
+    return RecordAppender.forBroker(due.getFirst().to())
+        .appendOffHeap(Durability.FLUSHED, executor, fill)
         .thenCompose(results -> markAppended(added, results, errors))
         .thenCompose(marked -> {
           if (!errors.isEmpty()) {
@@ -63,11 +66,11 @@ record Redrive(
   }
 
   private CompletableFuture<Result<GroupResult>> markAppended(
-      List<RedrivePlan.Copy> copies, List<AppendResult> results, List<Refusal> errors) {
+      List<RedrivePlan.Copy> copies, List<AppendedRecord> results, List<Refusal> errors) {
     List<OffsetRange> done = new ArrayList<>();
     for (int i = 0; i < results.size(); i++) {
       long offset = copies.get(i).letter().offset();
-      if (results.get(i) instanceof AppendResult.Refused(Refusal why)) {
+      if (results.get(i) instanceof AppendedRecord.Failed(int _, Refusal why)) {
         errors.add(error(copies.get(i), why));
       } else {
         done.add(new OffsetRange(offset, offset + 1));
@@ -79,14 +82,14 @@ record Redrive(
   private Refusal error(RedrivePlan.Copy copy, Refusal why) {
     return Refusal.of(
         why.error(),
-        "cannot append dead letter %d:%d to %s: %s"
-            .formatted(letters.number(), copy.letter().offset(), copy.to().text(), why.message()));
+        "cannot append dead letter %d:%d: %s"
+            .formatted(letters.number(), copy.letter().offset(), why.message()));
   }
 
   /** Takes the next copies that have the same source, and reads them in one pass. */
   private void addFromOnePartition(
       Deque<RedrivePlan.Copy> due,
-      Appends out,
+      RecordAppender out,
       List<RedrivePlan.Copy> added,
       List<Refusal> errors) {
     Target source = source(due.getFirst());

@@ -14,7 +14,6 @@ import io.minikafka.broker.append.RecordAppender;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.fetch.ParkedFetches;
-import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.broker.records.scan.TailItem;
 import io.minikafka.caller.Caller;
 import io.minikafka.coordinator.Coordinator;
@@ -214,7 +213,7 @@ public final class LogAdministration {
         validateOnly,
         change ->
             switch (targets.locate(topic, partition)) {
-              case Result.Refused<Target>(Refusal refusal) -> now(Result.refused(refusal));
+              case Result.Refused<Target>(Refusal refusal) -> Result.refusedFuture(refusal);
               case Result.Done<Target>(Target target) -> {
                 CompletableFuture<Result<Repair>> answer =
                     expected
@@ -300,7 +299,7 @@ public final class LogAdministration {
                 .flatMap(appender -> addAll(appender, records))
                 .compose(appender ->
                     appender
-                        .append(wanted, RecordAppender.HEAP)
+                        .append(wanted)
                         .thenApply(outcomes -> reportAppend(caller, to, outcomes, change))
                         .copy()));
   }
@@ -312,8 +311,7 @@ public final class LogAdministration {
           "record count is %d, must be 1 to %d".formatted(records.size(), MAX_APPENDED_RECORDS));
     }
     for (int i = 0; i < records.size(); i++) {
-      RawRecord record = records.get(i).raw(dependencies.wallClock.millis());
-      Optional<Refusal> why = appender.add(record, record.toBatch(RecordAppender.HEAP));
+      Optional<Refusal> why = appender.add(records.get(i).raw(dependencies.wallClock.millis()));
       if (why.isPresent()) {
         String which = records.size() > 1 ? "records[%d]: ".formatted(i) : "";
         return refusedRecords(why.get().error(), which + why.get().message());
@@ -390,9 +388,5 @@ public final class LogAdministration {
     LOG.log(
         System.Logger.Level.INFO,
         () -> "%s, by %s at %s".formatted(what, caller.principal(), host));
-  }
-
-  private static <T> CompletableFuture<T> now(T value) {
-    return CompletableFuture.completedFuture(value);
   }
 }

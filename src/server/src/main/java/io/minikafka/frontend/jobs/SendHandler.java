@@ -146,7 +146,7 @@ final class SendHandler {
     if (refusal.isPresent()) {
       throw JobError.of(refusal.get());
     }
-    var outcomes = appender.append(Durability.FLUSHED, RecordAppender.HEAP);
+    var outcomes = appender.append(Durability.FLUSHED);
     body.keepUntil(outcomes);
     call.await(outcomes, all -> respond(call, all.getFirst()));
   }

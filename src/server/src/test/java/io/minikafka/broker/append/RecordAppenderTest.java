@@ -1,6 +1,5 @@
 package io.minikafka.broker.append;
 
-import static io.minikafka.broker.append.RecordAppender.HEAP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -78,7 +77,7 @@ class RecordAppenderTest {
     RecordAppender appender = begin("paused", false);
     appender.topic().partitions().getFirst().pauseAppends().join();
     for (int partition : List.of(0, 1, 0, 1)) {
-      assertEquals(Optional.empty(), appender.add(partition, record("k").toBatch(HEAP)));
+      assertEquals(Optional.empty(), appender.add(partition, record("k")));
     }
 
     assertEquals(
@@ -126,11 +125,10 @@ class RecordAppenderTest {
   }
 
   private static Optional<Refusal> add(RecordAppender appender, @Nullable String key) {
-    RawRecord record = record(key);
-    return appender.add(record, record.toBatch(HEAP));
+    return appender.add(record(key));
   }
 
   private static List<AppendedRecord> append(RecordAppender appender) {
-    return appender.append(Durability.FLUSHED, HEAP).join();
+    return appender.append(Durability.FLUSHED).join();
   }
 }

@@ -17,13 +17,11 @@ import io.minikafka.broker.records.scan.RecordFields;
 import io.minikafka.broker.records.search.SearchPage;
 import io.minikafka.caller.Caller;
 import io.minikafka.partition.Durability;
-import io.minikafka.record.BatchCheck;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.acl.TopicOrigin;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicPrecondition;
-import java.lang.foreign.Arena;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -215,38 +213,32 @@ public final class RecordResender {
    *
    * @param onSent runs for each copy that was appended, even after a cancellation
    */
-  @SuppressWarnings("MustBeClosedChecker") // The arena is closed when the appends have ended.
   private CompletableFuture<List<Result<AppendedRecord>>> sendWindow(
       Request request, List<Original> records, Runnable onSent) {
-    Arena arena = Arena.ofShared();
-    var window = new Window(request, arena);
-    return CompletableFuture.completedFuture(records)
-        .thenComposeAsync(window::send, executor)
-        // Closing a shared arena stops every thread briefly; not on a flush thread.
-        .whenCompleteAsync((_, _) -> arena.close(), executor)
-        .thenApply(outcomes -> {
-          outcomes.stream()
-              .filter(one -> one instanceof Result.Done<?>(AppendedRecord.Done _))
-              .forEach(_ -> onSent.run());
-          return outcomes;
+    var window = new Window(request);
+    return request
+        .appender
+        .appendOffHeap(Durability.TOPIC, executor, _ -> window.fill(records))
+        .thenApply(all -> {
+          all.stream().filter(AppendedRecord.Done.class::isInstance).forEach(_ -> onSent.run());
+          Stream<Result<AppendedRecord>> refused = window.refusal.stream().map(Result::refused);
+          return Stream.concat(all.stream().map(AppendedRecord::toResult), refused).toList();
         });
   }
 
   /** Copies records up to the one that fails, or that reaches the window's size or the quota. */
   private final class Window {
     private final Request request;
-    private final Arena arena;
     private final RecordAppender appender;
     private Optional<Refusal> refusal = Optional.empty();
     private boolean isFull;
 
-    Window(Request request, Arena arena) {
+    Window(Request request) {
       this.request = request;
-      this.arena = arena;
       this.appender = request.appender;
     }
 
-    CompletableFuture<List<Result<AppendedRecord>>> send(List<Original> records) {
+    void fill(List<Original> records) {
       for (int next = 0; next < records.size() && isOpen(); ) {
         int partition = records.get(next).partition();
         List<Long> offsets =
@@ -261,11 +253,6 @@ public final class RecordResender {
         }
         next += offsets.size();
       }
-      Stream<Result<AppendedRecord>> refused = refusal.stream().map(Result::refused);
-      return appender
-          .append(Durability.TOPIC, arena)
-          .thenApply(
-              all -> Stream.concat(all.stream().map(AppendedRecord::toResult), refused).toList());
     }
 
     private boolean isOpen() {
@@ -286,16 +273,13 @@ public final class RecordResender {
     }
 
     private Optional<Refusal> add(Target source, RawRecord record) {
-      BatchCheck copy = record.toBatch(arena);
-      if (request.to.partition().isPresent()) {
-        return appender.add(record, copy);
+      boolean isFixed = request.to.partition().isPresent();
+      if (!isFixed && hasSamePartitions(request.source, appender.topic())) {
+        return appender.add(source.number(), record);
       }
-      if (hasSamePartitions(request.source, appender.topic())) {
-        return appender.add(source.number(), copy);
-      }
-      return record.key() == null
-          ? appender.add(appender.nextPartition(), copy)
-          : appender.add(record, copy);
+      return isFixed || record.key() != null
+          ? appender.add(record)
+          : appender.add(appender.nextPartition(), record);
     }
   }
 
