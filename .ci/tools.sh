@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Installs the packages in tools.txt and adds them to PATH and NODE_PATH. Source it from the project directory.
-# A failed install is only a warning: the tests that need the program are skipped.
+# A failed install is only a warning, because the programs may be there already. TestTools checks each one.
 tools=${MINIKAFKA_TOOLS:-${XDG_CACHE_HOME:-${HOME:-/tmp}/.cache}/minikafka-tools}
 
 apt_get() {
@@ -37,7 +37,7 @@ for registry in debian unpacked conda npm; do
   packages=$(awk -v registry="$registry" '$1 == registry { printf "%s ", $2 }' .ci/tools.txt)
   # shellcheck disable=SC2086 # one word per package
   [ -z "$packages" ] || "install_$registry" $packages \
-    || echo "WARNING: cannot install ${packages}from $registry; tests that need them may be skipped" >&2
+    || echo "WARNING: cannot install ${packages}from $registry" >&2
 done
 export PATH="$PATH:$tools/unpacked/usr/sbin:$tools/conda/bin:$tools/npm/node_modules/.bin"
 export NODE_PATH="$tools/npm/node_modules${NODE_PATH:+:$NODE_PATH}"
