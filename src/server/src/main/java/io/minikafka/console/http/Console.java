@@ -15,7 +15,9 @@ import io.minikafka.console.ui.Templates;
 import io.minikafka.console.ui.Url;
 import io.minikafka.frontend.grpc.local.Identity;
 import io.minikafka.frontend.grpc.local.LocalChannels;
+import io.minikafka.net.http.OpenCalls;
 import io.minikafka.security.acl.Access;
+import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -43,7 +45,7 @@ public final class Console {
   /** A view may hold a description of all partitions. */
   private final Limit renders = new Limit(2, 4_000, BUSY);
 
-  /** These hold a form or a rendered page while the browser is slow. */
+  /** These hold a decoded form, and a rendered page while the browser is slow. */
   private final Limit requests = new Limit(8, 4_000, BUSY);
 
   private final Limit streams =
@@ -175,10 +177,10 @@ public final class Console {
         ClientInterceptors.intercept(
             channels.open(visitor, exchange.request, exchange.loop, exchange.over),
             new CallPolicy(shared.readOnly(), exchange.isPost())::interceptCall);
+    String encodedForm = exchange.isPost() ? readForm(exchange) : "";
     Response response;
     try (var _ = requests.acquire()) {
-      Map<String, String> form =
-          exchange.isPost() ? Request.decode(exchange.readBody(MAX_FORM_BYTES)) : Map.of();
+      Map<String, String> form = exchange.isPost() ? Request.decode(encodedForm) : Map.of();
       Optional<byte[]> body;
       try (var _ = renders.acquire()) {
         response =
@@ -195,5 +197,17 @@ public final class Console {
     try (var _ = streams.acquire()) {
       responder.stream(response);
     }
+  }
+
+  /** A slow form must not hold a permit, so the port's memory limit counts what has arrived. */
+  private static String readForm(Exchange exchange) throws IOException {
+    HttpServerRequest request = exchange.request;
+    exchange.loop.runOnContext(_ ->
+        OpenCalls.of(request)
+            .ifPresent(calls -> {
+              calls.countHttp1Body(() -> Math.min(request.bytesRead(), MAX_FORM_BYTES));
+              var _ = exchange.over.thenRun(() -> calls.countHttp1Body(() -> 0));
+            }));
+    return exchange.readBody(MAX_FORM_BYTES);
   }
 }

@@ -6,13 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.minikafka.console.Visitor;
 import io.minikafka.frontend.kafka.DataRequests;
 import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.it.fixture.WarmCommands;
+import io.minikafka.suite.Poll;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -115,6 +118,35 @@ class SlowBodiesIT {
     for (Socket sender : senders) {
       assertResponse(sender, 200, "offset");
     }
+  }
+
+  @Test
+  void slowFormsDoNotStopTheConsole() throws Exception {
+    try (var visitor = new Visitor(HttpClient.newBuilder(), url(""))) {
+      assertEquals(200, visitor.get("/ui/topics").statusCode());
+      for (int i = 0; i < 20; i++) {
+        open("/ui/topics/~create", "Content-Length: 100", "name=");
+      }
+      for (int i = 0; i < 5; i++) {
+        assertEquals(200, visitor.get("/ui/topics").statusCode());
+      }
+      visitor.change("/ui/topics/~create", "name", "created", "partitions", "1");
+    }
+  }
+
+  /** Together they would exceed the heap. */
+  @Test
+  void largeIncompleteFormsAreLimitedByMemory() throws Exception {
+    for (int i = 0; i < 200; i++) {
+      try {
+        open("/ui/topics/~create", "Content-Length: 260000", "n".repeat(250_000));
+      } catch (SocketException _) {
+        // The broker has closed the connection that held the most.
+      }
+    }
+    Poll.await(() -> broker.output().contains("whose open calls held the most memory"));
+    assertEquals(200, broker.status("/ui/topics"));
+    produce();
   }
 
   @Test
