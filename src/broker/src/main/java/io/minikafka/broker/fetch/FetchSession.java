@@ -132,14 +132,14 @@ public final class FetchSession {
     for (Update update : updates) {
       addedBytes += entries.containsKey(update.key) ? 0 : ENTRY_BYTES + update.key.topic.length();
     }
-    if (!memory.tryReserve(addedBytes)) {
+    if (!memory.tryResize(addedBytes)) {
       close();
       return false;
     }
     long reservedBytes = heapBytes() + addedBytes;
     updates.forEach(this::put);
     forgotten.forEach(this::remove);
-    memory.release(reservedBytes - heapBytes());
+    memory.tryResize(heapBytes() - reservedBytes);
     if (responseBytes() > data.limits().maxFrameBytes() / 2) {
       close();
       return false;
@@ -188,7 +188,7 @@ public final class FetchSession {
     if (equals(connection.fetchSession)) {
       connection.fetchSession = null;
     }
-    memory.release(heapBytes());
+    memory.tryResize(-heapBytes());
     List.copyOf(entries.keySet()).forEach(this::remove);
     FetchRun<?> run = inFlight;
     if (run != null) {

@@ -24,8 +24,7 @@ import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.AbstractList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,9 +64,6 @@ final class JobFetch<H> {
 
   /** The partitions that later fetches of this request leave out. */
   private final Map<PartitionId, Refusal> failed = new LinkedHashMap<>();
-
-  /** The partitions in {@link #share}. */
-  private List<PartitionId> watched = List.of();
 
   private @Nullable ShareFetch fetch;
   private boolean finished;
@@ -142,27 +138,35 @@ final class JobFetch<H> {
   }
 
   private void fetchFrom(Topic found) {
-    List<PartitionId> partitions = new ArrayList<>();
-    found.partitions().stream().map(Partition::id).forEach(partitions::add);
     // The token is random, so a backlog in one partition cannot starve the others.
-    Collections.rotate(partitions, token.hashCode());
+    List<PartitionId> partitions = rotated(found.partitions(), token.hashCode());
     failed.keySet().removeIf(id -> !id.topicId().equals(found.id()));
-    partitions.removeIf(failed::containsKey);
+    if (!failed.isEmpty()) {
+      partitions = partitions.stream().filter(id -> !failed.containsKey(id)).toList();
+    }
     if (partitions.isEmpty()) {
       finishWithoutJob();
       return;
     }
-    List<PartitionId> forgotten =
-        watched.stream()
-            .filter(id -> failed.containsKey(id) || !id.topicId().equals(found.id()))
-            .toList();
-    watched = partitions;
-    if (!share.update(partitions, forgotten)) {
-      finish(Reply.failure(BrokerError.THROTTLED, "The memory for fetch sessions is full; retry"));
-      return;
-    }
-    fetch = ShareFetch.ofOneRecord(share, topic, waitLeftMs(), this::onRecord, this::onReply);
+    fetch =
+        ShareFetch.ofOneRecord(
+            share, found, partitions, waitLeftMs(), this::onRecord, this::onReply);
     fetch.start();
+  }
+
+  /** Returns a view, whose memory does not grow with the topic. */
+  private static List<PartitionId> rotated(List<Partition> all, long distance) {
+    return new AbstractList<>() {
+      @Override
+      public PartitionId get(int index) {
+        return all.get(Math.floorMod(index - distance, all.size())).id();
+      }
+
+      @Override
+      public int size() {
+        return all.size();
+      }
+    };
   }
 
   private int waitLeftMs() {

@@ -28,6 +28,7 @@ import io.minikafka.record.RecordView;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import io.minikafka.topic.Topic;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -99,6 +101,7 @@ public final class ShareFetch {
       int lockMs) {}
 
   private final ShareSession session;
+  private final List<PartitionId> partitions;
   private final Session connection;
   private final DataPlane data;
   private final ShareFetches active;
@@ -117,36 +120,50 @@ public final class ShareFetch {
   /** {@code encoder} must return Kafka batches in pooled memory. */
   public ShareFetch(
       ShareSession session, Request request, FetchEncoder encoder, Consumer<Reply<Response>> done) {
-    this(session, request, new ShareFormat.KafkaBatches(encoder), fetch -> fetch, done);
+    this(
+        session,
+        List.copyOf(session.partitions),
+        request,
+        new ShareFormat.KafkaBatches(encoder),
+        fetch -> fetch,
+        done);
   }
 
   /**
    * Joins the group, and fetches one record of the topic for a worker with a token. The delivery
    * consists of native log entries.
    *
+   * @param partitions in the order of preference. The fetch does not copy the list, so that a
+   *     waiting request needs no memory for each partition.
    * @param onRecord sees the record within those entries, on any thread. It may be called again.
    */
   public static ShareFetch ofOneRecord(
       ShareSession session,
-      String topic,
+      Topic topic,
+      List<PartitionId> partitions,
       int maxWaitMs,
       Consumer<RecordView> onRecord,
       Consumer<Reply<Response>> done) {
+    session.watch(Set.of(topic.id()));
+    String name = topic.name();
     return new ShareFetch(
         session,
+        partitions,
         new Request(Map.of(), 1, 1, maxWaitMs, false, false),
         new ShareFormat.OneRecord(session.connection.data(), onRecord),
-        fetch -> new ShareRequest.JoinAndFetch(topic, fetch),
+        fetch -> new ShareRequest.JoinAndFetch(name, fetch),
         done);
   }
 
   private ShareFetch(
       ShareSession session,
+      List<PartitionId> partitions,
       Request request,
       ShareFormat format,
       Function<ShareRequest.Fetch, ShareRequest> toEvent,
       Consumer<Reply<Response>> done) {
     this.session = session;
+    this.partitions = partitions;
     this.connection = session.connection;
     this.data = connection.data();
     this.active = session.owner.shared;
@@ -168,12 +185,12 @@ public final class ShareFetch {
     if (request.closes) {
       session.remove();
     }
-    List<PartitionId> wanted = new ArrayList<>();
-    if (request.maxRecords > 0) {
-      for (PartitionId id : session.partitions.keySet()) {
-        checkReadable(id).ifPresentOrElse(why -> fetchErrors.put(id, why), () -> wanted.add(id));
-      }
-    }
+    List<PartitionId> asked = request.maxRecords > 0 ? partitions : List.of();
+    asked.forEach(id -> checkReadable(id).ifPresent(why -> fetchErrors.put(id, why)));
+    List<PartitionId> wanted =
+        fetchErrors.isEmpty()
+            ? asked
+            : asked.stream().filter(id -> !fetchErrors.containsKey(id)).toList();
     active.add(this);
     acquire(acknowledgements, wanted, Map.of());
   }
@@ -229,7 +246,7 @@ public final class ShareFetch {
       List<PartitionId> wanted,
       Map<PartitionId, Long> startOffsets) {
     int waitMs =
-        session.partitions.isEmpty()
+        partitions.isEmpty()
             ? 0
             : (int) Math.min(request.maxWaitMs, data.limits().maxFetchWaitMs());
     var demand =
@@ -278,7 +295,7 @@ public final class ShareFetch {
                   ? Isolation.READ_COMMITTED
                   : Isolation.READ_UNCOMMITTED);
       case ShareResponse.TimeLookup lookup -> lookUp(lookup, wanted);
-      case ShareResponse.NotMember() -> respondAfterPause();
+      case ShareResponse.NotMember() -> afterPause(this::respond);
       case ShareResponse.LimitReached(String message) ->
           fail(wanted, Refusal.of(BrokerError.LIMIT_REACHED, message));
     }
@@ -329,7 +346,8 @@ public final class ShareFetch {
     for (var entry : acquired.entrySet()) {
       PartitionId id = entry.getKey();
       var read =
-          new ShareRead(Objects.requireNonNull(session.partitions.get(id)), entry.getValue());
+          new ShareRead(
+              Objects.requireNonNull(session.watches.get(id.topicId())), id, entry.getValue());
       reads.put(id, read);
       boolean wholeBatches =
           request.wholeBatch
@@ -399,7 +417,7 @@ public final class ShareFetch {
     if (awaitsBucket || reads.values().stream().anyMatch(ShareRead::madeProgress)) {
       respond();
     } else {
-      respondAfterPause();
+      afterPause(this::respond);
     }
   }
 
@@ -416,8 +434,9 @@ public final class ShareFetch {
     if (result.error() != BrokerError.NONE && result.error() != BrokerError.OFFSET_OUT_OF_RANGE) {
       fetchErrors.put(id, Refusal.of(result.error(), "Cannot read offset " + read.first));
     }
-    if (read.madeProgress() || result.error() != BrokerError.NONE) {
-      session.partitions.putLast(id, Objects.requireNonNull(session.partitions.get(id)));
+    if ((read.madeProgress() || result.error() != BrokerError.NONE)
+        && session.partitions.contains(id)) {
+      session.partitions.addLast(id);
     }
   }
 
@@ -454,20 +473,25 @@ public final class ShareFetch {
             });
   }
 
-  private void fail(List<PartitionId> partitions, Refusal why) {
-    partitions.forEach(id -> fetchErrors.put(id, why));
+  /** Pauses first. The errors are listed only then, because a topic can have many partitions. */
+  private void fail(List<PartitionId> failed, Refusal why) {
+    Runnable respond =
+        () -> {
+          failed.forEach(id -> fetchErrors.put(id, why));
+          respond();
+        };
     if (why.error() == BrokerError.SHUTTING_DOWN) {
-      respond();
+      respond.run();
     } else {
-      respondAfterPause();
+      afterPause(respond);
     }
   }
 
-  private void respondAfterPause() {
+  private void afterPause(Runnable respond) {
     afterPause(
         data,
         request.maxRecords == 0 ? 0 : request.maxWaitMs,
-        () -> connection.peer().execute(this::respond));
+        () -> connection.peer().execute(respond));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.minikafka.broker.share;
 
+import io.minikafka.PartitionId;
 import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.fetch.PartitionData;
 import io.minikafka.group.record.DeliveredRange;
@@ -36,6 +37,7 @@ final class ShareRead {
   }
 
   private final ShareWatches.Watch watch;
+  private final PartitionId partition;
   private final List<DeliveredRange> acquired;
   final long first;
   final long end;
@@ -49,8 +51,9 @@ final class ShareRead {
    */
   private long coveredEnd;
 
-  ShareRead(ShareWatches.Watch watch, List<DeliveredRange> acquired) {
+  ShareRead(ShareWatches.Watch watch, PartitionId partition, List<DeliveredRange> acquired) {
     this.watch = watch;
+    this.partition = partition;
     this.acquired = acquired;
     this.first = acquired.getFirst().first();
     this.end = acquired.getLast().end();
@@ -58,11 +61,12 @@ final class ShareRead {
   }
 
   int maxBytes(boolean wholeBatches) {
-    return (wholeBatches ? watch.sizes : watch.sizes.withoutBatches()).bytesFor(end - first);
+    Sizes sizes = watch.sizes.getOrDefault(partition, Sizes.UNKNOWN);
+    return (wholeBatches ? sizes : sizes.withoutBatches()).bytesFor(end - first);
   }
 
   void onMiss(int downloads, long nowNanos) {
-    watch.onMiss(downloads, nowNanos);
+    watch.onMiss(partition, downloads, nowNanos);
   }
 
   /**
@@ -86,10 +90,11 @@ final class ShareRead {
     }
     // Keep at least one batch, because an empty result would make the fetcher continue reading.
     records.cutTo(Math.max(keptBytes, all.getFirst().bytes()));
-    watch.sizes =
+    watch.sizes.put(
+        partition,
         new Sizes(
             (double) storedBytes / (double) (all.getLast().end() - all.getFirst().first()),
-            all.stream().mapToInt(BatchSpan::bytes).max().orElseThrow());
+            all.stream().mapToInt(BatchSpan::bytes).max().orElseThrow()));
   }
 
   /** Notes a read that found no record before offset {@code next}. */

@@ -2,20 +2,26 @@ package io.minikafka.broker.share;
 
 import io.minikafka.PartitionId;
 import io.minikafka.broker.data.Session;
+import io.minikafka.broker.fetch.SessionMemory;
 import io.minikafka.broker.share.ShareWatches.Watch;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.share.ShareRequest;
 import io.minikafka.group.share.Worker;
 import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.SequencedMap;
+import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
- * The partitions that one member of a share group fetches on one connection. The session counts
- * toward the same memory limit as fetch sessions. It is used only on the connection's thread.
+ * The partitions that one member of a share group fetches on one connection. They count toward the
+ * {@link SessionMemory}. An HTTP request's session has no partitions, and only watches its topic. A
+ * session is used only on the connection's thread.
  */
 public final class ShareSession {
   private static final int SESSION_BYTES = 400;
@@ -36,7 +42,9 @@ public final class ShareSession {
   /**
    * The partitions, least recently served first, so that a busy partition cannot starve the others.
    */
-  final SequencedMap<PartitionId, Watch> partitions = new LinkedHashMap<>();
+  final SequencedSet<PartitionId> partitions = new LinkedHashSet<>();
+
+  final Map<UUID, Watch> watches = new HashMap<>();
 
   private final ShareFetches shared;
   private long reservedBytes;
@@ -65,41 +73,48 @@ public final class ShareSession {
    * returns false.
    */
   public boolean update(Collection<PartitionId> added, Collection<PartitionId> forgotten) {
-    List<PartitionId> unknown = added.stream().filter(id -> !partitions.containsKey(id)).toList();
-    long growth = heapBytes(partitions.size() + unknown.size()) - reservedBytes;
-    if (growth > 0 && !shared.memory.tryReserve(growth)) {
+    int unknown = (int) added.stream().filter(id -> !partitions.contains(id)).count();
+    if (!resize(partitions.size() + unknown)) {
       abandon();
       return false;
     }
-    reservedBytes += growth;
-    for (PartitionId id : unknown) {
-      partitions.computeIfAbsent(
-          id, _ -> shared.watches.add(connection.data().coordinator(), group, id));
+    if (partitions.addAll(added) || !forgotten.isEmpty()) {
+      forgotten.forEach(partitions::remove);
+      watch(partitions.stream().map(PartitionId::topicId).collect(Collectors.toSet()));
     }
-    for (PartitionId id : forgotten) {
-      Optional.ofNullable(partitions.remove(id)).ifPresent(shared.watches::remove);
-    }
-    shrinkTo(heapBytes(partitions.size()));
-    return true;
+    return resize(partitions.size());
   }
 
-  private long heapBytes(int partitionCount) {
-    return SESSION_BYTES
-        + 2L * (group.length() + worker.member().length())
-        + (long) PARTITION_BYTES * partitionCount;
+  /** Replaces the topics whose new records wake the group. */
+  void watch(Set<UUID> topics) {
+    for (UUID topic : topics) {
+      watches.computeIfAbsent(
+          topic, _ -> shared.watches.add(connection.data().coordinator(), group, topic));
+    }
+    for (UUID topic : List.copyOf(watches.keySet())) {
+      if (!topics.contains(topic)) {
+        shared.watches.remove(Objects.requireNonNull(watches.remove(topic)));
+      }
+    }
   }
 
-  private void shrinkTo(long bytes) {
-    shared.memory.release(reservedBytes - bytes);
-    reservedBytes = bytes;
+  private boolean resize(int partitionCount) {
+    long bytes =
+        SESSION_BYTES
+            + 2L * (group.length() + worker.member().length())
+            + (long) PARTITION_BYTES * partitionCount;
+    boolean fits = shared.memory.tryResize(group, bytes - reservedBytes);
+    reservedBytes = fits ? bytes : reservedBytes;
+    return fits;
   }
 
   /** Frees the session, but keeps its record locks. */
   public void remove() {
     owner.sessions.remove(new Key(group, worker.member()), this);
-    partitions.values().forEach(shared.watches::remove);
+    watch(Set.of());
     partitions.clear();
-    shrinkTo(0);
+    shared.memory.tryResize(group, -reservedBytes);
+    reservedBytes = 0;
   }
 
   /** Frees the session and releases its locks. */

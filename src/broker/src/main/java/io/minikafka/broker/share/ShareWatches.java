@@ -9,19 +9,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the coordinator about new records in the partitions of share sessions. A session watches a
- * partition before it fetches from it, so no wake-up is lost. Any thread.
+ * Tells the coordinator about new records in the topics of share sessions. A session watches a
+ * topic before it fetches from it, so no wake-up is lost. Any thread.
  */
 final class ShareWatches {
   /** Changed under this object's lock, and read without it. */
-  private final Map<PartitionId, List<Watch>> byPartition = new ConcurrentHashMap<>();
+  private final Map<UUID, List<Watch>> byTopic = new ConcurrentHashMap<>();
 
   /** Guarded by this object's lock. */
   private final Map<String, Notifier> byGroup = new HashMap<>();
@@ -38,24 +38,24 @@ final class ShareWatches {
    */
   private record Miss(int downloads, long nanos) {}
 
-  /** One group's interest in one partition, shared by the group's sessions. */
+  /** One group's interest in one topic, shared by the group's sessions. */
   static final class Watch {
     private final Notifier notifier;
-    private final PartitionId partition;
+    private final UUID topic;
     private int sessions;
 
-    /** The record and batch sizes that the last read found, used to size the next read. */
-    volatile ShareRead.Sizes sizes = ShareRead.Sizes.UNKNOWN;
+    /** The record and batch sizes of each partition's last read, used to size the next read. */
+    final Map<PartitionId, ShareRead.Sizes> sizes = new ConcurrentHashMap<>();
 
-    private volatile @Nullable Miss miss;
+    private final Map<PartitionId, Miss> misses = new ConcurrentHashMap<>();
 
-    private Watch(Notifier notifier, PartitionId partition) {
+    private Watch(Notifier notifier, UUID topic) {
       this.notifier = notifier;
-      this.partition = partition;
+      this.topic = topic;
     }
 
-    void onMiss(int downloads, long nowNanos) {
-      miss = new Miss(downloads, nowNanos);
+    void onMiss(PartitionId partition, int downloads, long nowNanos) {
+      misses.put(partition, new Miss(downloads, nowNanos));
     }
   }
 
@@ -104,8 +104,8 @@ final class ShareWatches {
    * group.
    */
   boolean awaitsBucket(String group, Partition partition, long nowNanos) {
-    for (Watch watch : byPartition.getOrDefault(partition.id(), List.of())) {
-      Miss miss = watch.miss;
+    for (Watch watch : byTopic.getOrDefault(partition.id().topicId(), List.of())) {
+      Miss miss = watch.misses.get(partition.id());
       if (miss != null && watch.notifier.group.equals(group)) {
         return miss.downloads == partition.downloads()
             && nowNanos - miss.nanos < MAX_DOWNLOAD_WAIT_NANOS;
@@ -115,17 +115,17 @@ final class ShareWatches {
   }
 
   void wake(PartitionId partition) {
-    for (Watch watch : byPartition.getOrDefault(partition, List.of())) {
+    for (Watch watch : byTopic.getOrDefault(partition.topicId(), List.of())) {
       watch.notifier.signal(partition);
     }
   }
 
-  synchronized Watch add(Coordinator coordinator, String group, PartitionId partition) {
+  synchronized Watch add(Coordinator coordinator, String group, UUID topic) {
     Notifier notifier = byGroup.computeIfAbsent(group, _ -> new Notifier(coordinator, group));
-    List<Watch> watches = byPartition.computeIfAbsent(partition, _ -> new CopyOnWriteArrayList<>());
+    List<Watch> watches = byTopic.computeIfAbsent(topic, _ -> new CopyOnWriteArrayList<>());
     Watch watch = watches.stream().filter(one -> one.notifier == notifier).findAny().orElse(null);
     if (watch == null) {
-      watch = new Watch(notifier, partition);
+      watch = new Watch(notifier, topic);
       watches.add(watch);
       notifier.watches++;
     }
@@ -138,8 +138,8 @@ final class ShareWatches {
     if (watch.sessions > 0) {
       return;
     }
-    byPartition.computeIfPresent(
-        watch.partition,
+    byTopic.computeIfPresent(
+        watch.topic,
         (_, watches) -> {
           watches.remove(watch);
           return watches.isEmpty() ? null : watches;

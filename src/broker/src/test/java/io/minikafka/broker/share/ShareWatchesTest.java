@@ -22,9 +22,7 @@ class ShareWatchesTest {
   @Test
   void appendsToManyPartitionsQueueOneEventForEachGroup() {
     for (int group = 0; group < 100; group++) {
-      for (PartitionId id : partitions) {
-        watches.add(coordinator, "g" + group, id);
-      }
+      watches.add(coordinator, "g" + group, partitions.getFirst().topicId());
     }
     for (int round = 0; round < 2; round++) {
       partitions.forEach(watches::wake);

@@ -67,8 +67,8 @@ class FetchSessionTest {
     FetchSessions all = broker.parkedFetches.sessions;
     SessionMemory memory = broker.sessionMemory;
     topic.partitions().forEach(partition -> assertEquals(List.of(), all.of(partition)));
-    assertTrue(memory.tryReserve(TestBroker.FETCH_SESSION_BYTES));
-    assertFalse(memory.tryReserve(1));
+    assertTrue(memory.tryResize("g", TestBroker.FETCH_SESSION_BYTES));
+    assertFalse(memory.tryResize("h", 1));
     broker.close();
   }
 
