@@ -52,7 +52,7 @@ public final class MemoryBudget {
     GROUPS(10),
     /** Decoded requests, parked fetches and responses of the data port. */
     REQUESTS(8),
-    /** Incremental fetch sessions; a 128 MiB heap holds 10,000 subscribed partitions. */
+    /** Fetch and share sessions; in a 128 MiB heap, consumers get 7,800 subscribed partitions. */
     FETCH_SESSIONS(3),
     /** Open connections of the data port. */
     CONNECTIONS(5),

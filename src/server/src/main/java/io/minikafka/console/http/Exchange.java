@@ -3,6 +3,7 @@ package io.minikafka.console.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.grpc.Status;
+import io.minikafka.net.http.Responses;
 import io.vertx.core.Context;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
@@ -196,7 +197,7 @@ public final class Exchange {
 
   /** Ends the response so that the client sees it as incomplete. */
   void abort() {
-    unlessOver(() -> response.reset(INTERNAL_ERROR));
+    unlessOver(() -> Responses.abort(request, INTERNAL_ERROR));
   }
 
   private void unlessOver(Runnable work) {

@@ -3,6 +3,7 @@ package io.minikafka.frontend.http;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.caller.Caller;
 import io.minikafka.net.http.OpenCalls;
+import io.minikafka.net.http.Responses;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Futures;
 import io.minikafka.result.Refusal;
@@ -16,6 +17,7 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -170,7 +172,7 @@ public abstract class HttpCall<E extends RuntimeException> {
       E error = errorOf(Futures.cause(e));
       if (response().headWritten()) {
         // A truncated body must not look complete.
-        response().reset(HTTP2_INTERNAL_ERROR);
+        Responses.abort(request(), HTTP2_INTERNAL_ERROR);
       } else {
         refuse(error);
       }
@@ -180,6 +182,9 @@ public abstract class HttpCall<E extends RuntimeException> {
   private E errorOf(Throwable failure) {
     if (errorType.isInstance(failure)) {
       return errorType.cast(failure);
+    }
+    if (failure instanceof RejectedExecutionException) {
+      return unavailable("The broker is shutting down");
     }
     LOG.log(
         System.Logger.Level.ERROR, "A request to the %s API failed".formatted(protocol), failure);

@@ -11,9 +11,9 @@ import java.util.concurrent.Semaphore;
 import java.util.function.IntConsumer;
 
 /**
- * Limits and measures the requests for jobs. The port does not close a connection during a request,
- * so these requests get only half of the connections, and none of those that streams must leave to
- * probes. A further request is refused, after which its connection can be replaced.
+ * Measures the requests for jobs, and keeps them from the connections that probes need. This limit
+ * also applies on a standby. It is above those of {@link JobPlaces}, so that the leader decides
+ * which request yields.
  */
 public final class JobAdmission {
   /** After the host check, and before a standby forwards the request. */
@@ -25,13 +25,11 @@ public final class JobAdmission {
   private final BrokerAccess broker;
   private final JobObserver observer;
   private final Semaphore places;
-  private final int reservedPlaces;
 
   public JobAdmission(BrokerAccess broker, HttpSettings settings, JobObserver observer) {
     this.broker = broker;
     this.observer = observer;
-    this.places = new Semaphore(settings.maxConnections() / 2);
-    this.reservedPlaces = places.availablePermits() / 32;
+    this.places = new Semaphore(settings.maxConnections() * 3 / 4);
   }
 
   public void install(Router router) {
@@ -46,30 +44,13 @@ public final class JobAdmission {
   }
 
   private void limit(RoutingContext routing, Optional<JobRoute> route) {
-    if (broker.http().map(HttpUse::hasRoomForStream).orElse(true)
-        && places.availablePermits() > placesToLeave(route.orElse(JobRoute.SEND))
-        && places.tryAcquire()) {
+    if (broker.http().map(HttpUse::hasRoomForStream).orElse(true) && places.tryAcquire()) {
       routing.addEndHandler(_ -> places.release());
       routing.next();
     } else {
       measure(routing, route);
-      JobPaths.refuse(
-          routing,
-          429,
-          "Too many requests are in progress; retry, or raise minikafka.http.max-connections");
+      JobPaths.refuse(routing, 429, JobPlaces.FULL);
     }
-  }
-
-  /**
-   * Receipts come first, because a finished job runs again if its receipt is late. Workers come
-   * before senders, so that a flood of jobs cannot stop the queue from draining.
-   */
-  private int placesToLeave(JobRoute route) {
-    return switch (route) {
-      case SEND -> 2 * reservedPlaces;
-      case NEXT -> reservedPlaces;
-      case ACCEPT, RELEASE, REJECT, RENEW, RETURN -> 0;
-    };
   }
 
   private void measure(RoutingContext routing, Optional<JobRoute> route) {

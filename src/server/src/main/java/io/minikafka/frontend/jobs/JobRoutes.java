@@ -21,13 +21,15 @@ public final class JobRoutes {
 
   private final BrokerAccess broker;
   private final SendHandler send;
+  private final JobPlaces places;
   private final NextHandler next;
 
   public JobRoutes(
       BrokerAccess broker, HttpSettings settings, CallMemory memory, InstantSource clock) {
     this.broker = broker;
     this.send = new SendHandler(settings, clock);
-    this.next = new NextHandler(settings, memory);
+    this.places = new JobPlaces(settings, memory);
+    this.next = new NextHandler(places.maxWaiting);
   }
 
   public void install(Router router) {
@@ -52,7 +54,9 @@ public final class JobRoutes {
 
   private void serve(RoutingContext routing, Optional<JobRoute> route) {
     if (route.isPresent()) {
-      new JobCall(broker, routing, route.get()).start(this::handle);
+      var call = new JobCall(broker, routing, route.get());
+      JobPlaces.Place place = places.enter(call);
+      call.start(_ -> handle(call, place));
     } else {
       String known =
           Arrays.stream(JobRoute.values()).map(JobRoute::template).collect(joining(", "));
@@ -60,10 +64,11 @@ public final class JobRoutes {
     }
   }
 
-  private void handle(JobCall call) {
+  private void handle(JobCall call, JobPlaces.Place place) {
+    place.take();
     switch (call.route()) {
       case SEND -> send.handle(call);
-      case NEXT -> next.handle(call);
+      case NEXT -> next.handle(call, place);
       case ACCEPT -> ReceiptHandler.handle(call, Action.FINISH);
       case RELEASE -> ReceiptHandler.handle(call, Action.RELEASE);
       case REJECT -> ReceiptHandler.handle(call, Action.REJECT);

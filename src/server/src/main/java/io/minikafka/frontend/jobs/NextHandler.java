@@ -8,7 +8,6 @@ import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.jobs.Job;
 import io.minikafka.broker.jobs.JobRequest;
 import io.minikafka.net.http.CallMemory;
-import io.minikafka.net.http.HttpSettings;
 import io.minikafka.net.http.OpenCalls;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
@@ -18,34 +17,28 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 
 /**
  * Locks a group's next job and sends it, or waits for one.
  *
- * <p>A waiting request holds a connection and some heap, so only a limited number may wait. A
- * further request takes a job if one is available, and is otherwise refused.
+ * <p>A waiting request holds a connection and some heap, so {@link JobPlaces} limits the waits. A
+ * request that may not wait takes a job if one is available, and is otherwise refused.
  */
 final class NextHandler {
   private static final Duration DEFAULT_WAIT = Duration.ofSeconds(20);
   private static final Duration MAX_WAIT = Duration.ofSeconds(60);
 
   private final int maxWaiting;
-  private final Semaphore waitingPlaces;
 
-  NextHandler(HttpSettings settings, CallMemory memory) {
-    // Jobs may keep half of the connections busy. A quarter of those is left for sends and
-    // receipts.
-    long byConnections = settings.maxConnections() * 3L / 8;
-    this.maxWaiting = (int) Math.min(byConnections, memory.maxWaitingCalls());
-    this.waitingPlaces = new Semaphore(maxWaiting);
+  NextHandler(int maxWaiting) {
+    this.maxWaiting = maxWaiting;
   }
 
-  void handle(JobCall call) {
+  void handle(JobCall call, JobPlaces.Place place) {
     authorize(call);
     long waitMs = waitMs(call.parameters());
     checkQuota(call);
-    boolean isTurnedAway = waitMs > 0 && !takeWaitingPlace(call);
+    boolean isTurnedAway = waitMs > 0 && !startWaiting(call, place);
     var request =
         new JobRequest<>(
             call.variable("group"),
@@ -58,7 +51,10 @@ final class NextHandler {
                 call.caller(),
                 request,
                 work -> call.loop().runOnContext(_ -> work.run()),
-                reply -> onReply(call, reply, isTurnedAway));
+                reply -> {
+                  place.stopWaiting();
+                  onReply(call, reply, isTurnedAway);
+                });
     if (!call.isOver()) {
       call.onEnd(abandon);
     }
@@ -86,16 +82,15 @@ final class NextHandler {
                     .formatted(MAX_WAIT.toSeconds(), Echo.of(text))));
   }
 
-  private boolean takeWaitingPlace(JobCall call) {
-    if (!waitingPlaces.tryAcquire()) {
+  private static boolean startWaiting(JobCall call, JobPlaces.Place place) {
+    if (!place.startWaiting(call.variable("group"))) {
       return false;
     }
-    Optional<OpenCalls> calls = OpenCalls.of(call.request());
-    calls.ifPresent(open -> open.countHttp1Body(() -> CallMemory.WAITING_CALL_BYTES));
-    call.onEnd(() -> {
-      calls.ifPresent(open -> open.countHttp1Body(() -> 0));
-      waitingPlaces.release();
-    });
+    OpenCalls.of(call.request())
+        .ifPresent(open -> {
+          open.countHttp1Body(() -> CallMemory.WAITING_CALL_BYTES);
+          call.onEnd(() -> open.countHttp1Body(() -> 0));
+        });
     return true;
   }
 

@@ -40,6 +40,9 @@ final class JobServer implements BrokerAccess, AutoCloseable {
   /** What the metrics count, such as "send 200". */
   final List<String> responses = Collections.synchronizedList(new ArrayList<>());
 
+  /** Runs on the event loop, when the head of a response is written. */
+  volatile Runnable onHead = () -> {};
+
   private final EmbeddedBroker broker;
   private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
   private final HttpClient client =
@@ -53,7 +56,14 @@ final class JobServer implements BrokerAccess, AutoCloseable {
   JobServer(EmbeddedBroker broker, HttpSettings settings) {
     this.broker = broker;
     Router router = Router.router(vertx);
-    new JobAdmission(this, settings, route -> status -> responses.add(route + " " + status))
+    new JobAdmission(
+            this,
+            settings,
+            route ->
+                status -> {
+                  responses.add(route + " " + status);
+                  onHead.run();
+                })
         .install(router);
     new JobRoutes(this, settings, new CallMemory(4 << 20), InstantSource.system()).install(router);
     port =

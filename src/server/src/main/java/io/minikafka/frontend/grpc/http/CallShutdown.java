@@ -1,6 +1,8 @@
 package io.minikafka.frontend.grpc.http;
 
+import io.minikafka.frontend.http.JobPaths;
 import io.minikafka.frontend.http.RequestHeaders;
+import io.minikafka.net.http.Responses;
 import io.quarkus.runtime.ShutdownDelayInitiatedEvent;
 import io.quarkus.vertx.http.runtime.filters.Filters;
 import io.vertx.core.Context;
@@ -13,8 +15,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Resets calls that would delay shutdown: those whose clients do not read their responses, and
- * endless ones such as a health watch. With a call open, the HTTP port closes much later.
+ * Ends the requests that would delay shutdown: those whose clients do not read their responses,
+ * endless ones such as a health watch, and those that wait for a timer or a thread of the stopped
+ * broker. With a request open, the HTTP port closes much later.
  *
  * <p>Runs on event loops, and once on the shutdown thread.
  */
@@ -32,6 +35,9 @@ public class CallShutdown {
   /** The HTTP/2 code for a reset without an error. Clients report it as UNAVAILABLE. */
   private static final long NO_ERROR = 0;
 
+  /** A browser would keep a partial download after {@link #NO_ERROR}. */
+  private static final long INTERNAL_ERROR = 2;
+
   private final Vertx vertx;
   private final Set<Open> open = ConcurrentHashMap.newKeySet();
 
@@ -47,8 +53,16 @@ public class CallShutdown {
 
     void reset() {
       loop.runOnContext(ignored -> {
-        if (!exchange.response().ended()) {
-          exchange.response().reset(NO_ERROR);
+        if (exchange.response().ended() || exchange.response().closed()) {
+          return;
+        }
+        if (JobPaths.contains(exchange.normalizedPath()) && !exchange.response().headWritten()) {
+          JobPaths.refuse(
+              exchange, 503, "The broker stopped during the request, which may have taken effect");
+        } else {
+          Responses.abort(
+              exchange.request(),
+              RequestHeaders.isGrpc(exchange.request()) ? NO_ERROR : INTERNAL_ERROR);
         }
       });
     }
@@ -63,11 +77,9 @@ public class CallShutdown {
   }
 
   private void watch(RoutingContext exchange) {
-    if (RequestHeaders.isGrpc(exchange.request())) {
-      Open call = new Open(exchange, Vertx.currentContext());
-      open.add(call);
-      exchange.addEndHandler(ended -> open.remove(call));
-    }
+    Open call = new Open(exchange, Vertx.currentContext());
+    open.add(call);
+    exchange.addEndHandler(ended -> open.remove(call));
     exchange.next();
   }
 

@@ -3,6 +3,7 @@ package io.minikafka.frontend.grpc.http;
 import io.grpc.Status;
 import io.minikafka.frontend.http.JobPaths;
 import io.minikafka.frontend.http.RequestHeaders;
+import io.minikafka.net.http.Responses;
 import io.minikafka.registry.RegistryError;
 import io.minikafka.registry.rest.RestPaths;
 import io.minikafka.registry.rest.RestResponse;
@@ -113,10 +114,11 @@ final class ForwardedCall {
       return;
     }
     if (cause instanceof StreamResetException reset) {
-      response.reset(reset.getCode());
+      Responses.abort(exchange.request(), reset.getCode());
     } else if (response.headWritten()) {
       // gRPC clients retry after the code 0, but a browser would keep a partial download.
-      response.reset(RequestHeaders.isGrpc(exchange.request()) ? 0 : INTERNAL_ERROR);
+      Responses.abort(
+          exchange.request(), RequestHeaders.isGrpc(exchange.request()) ? 0 : INTERNAL_ERROR);
     } else {
       respondUnavailable(exchange, "the connection to the leader was lost");
     }
