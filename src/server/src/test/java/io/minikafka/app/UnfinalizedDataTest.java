@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.broker.UpgradeAdministration;
 import io.minikafka.bucket.MemoryBucket;
+import io.minikafka.caller.Caller;
 import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.suite.Extended;
 import java.nio.file.Path;
@@ -83,6 +84,18 @@ class UnfinalizedDataTest {
         var stored = fetched.topics().getFirst().partitions().getFirst();
         assertEquals("-2 a:b", stored.committedOffset() + " " + stored.metadata());
       }
+      assertUnfinalized(broker);
+    }
+  }
+
+  @Test
+  void deletingAGroupWarnsThatItIsForgotten() throws Exception {
+    try (var broker = EmbeddedBroker.start(data);
+        var admin = broker.admin()) {
+      broker.createTopic(JOBS.topic(), 1);
+      admin.alterShareGroupOffsets("workers", Map.of(JOBS, 0L)).all().get();
+      var preview = broker.controls().deletions().group(Caller.BROKER, "workers", "", true).get();
+      assertTrue(preview.toString().contains("Until `upgrade finalize`"), preview::toString);
       assertUnfinalized(broker);
     }
   }

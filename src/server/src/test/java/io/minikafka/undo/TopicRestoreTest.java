@@ -17,6 +17,7 @@ import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.SettingKey;
 import io.minikafka.topic.TopicEntry;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -30,9 +31,11 @@ import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.Test;
 
 @Extended
@@ -75,6 +78,28 @@ class TopicRestoreTest extends UndoRig {
     restore(UNDELETE);
     assertEquals(values, read("t"));
     assertEquals(Map.of("t-0", 7L), committed(admin, "billing"));
+  }
+
+  @Test
+  void aRestoredTopicRemembersItsDeletedGroups() throws Exception {
+    broker.createTopic("t", 1);
+    produce("t", "a", 5);
+    commit("billing", 3);
+    admin.deleteConsumerGroups(List.of("billing")).all().get();
+    delete("t");
+    restore(UNDELETE);
+    try (var worker =
+        new KafkaShareConsumer<>(
+            broker.clientConfig("group.id", "billing"),
+            new ByteArrayDeserializer(),
+            new ByteArrayDeserializer())) {
+      worker.subscribe(List.of("t"));
+      List<Long> offsets = new ArrayList<>();
+      while (offsets.isEmpty()) {
+        worker.poll(POLL).forEach(record -> offsets.add(record.offset()));
+      }
+      assertEquals(3, offsets.getFirst());
+    }
   }
 
   @Test

@@ -121,6 +121,13 @@ class ConfirmedDialogsIT {
   }
 
   @Test
+  void deletingAQueueSaysThatItsConfiguredStartRepeatsTheJobs() {
+    create("rerun", 1);
+    reject("rerun", 1);
+    groupPage("rerun").press("Delete group").sees("next worker runs every job again");
+  }
+
+  @Test
   void aRateInTheUrlIsSetAndAnUntouchedOneIsKept() {
     visitor.change("/ui/quotas/set", "user", "linked", "produce", "1", "fetch", "2");
     browser.open("/ui/quotas/set?user=linked&produce=4").sees("Produce rate");

@@ -36,7 +36,7 @@ public final class GroupDeletion {
 
   /**
    * @param digest a later call can require it, and is then refused if the offsets have moved
-   * @param warnings what the workers of a share group do after the deletion
+   * @param warnings what the workers of queues do after the deletion
    */
   public record Deleted(List<CommittedPartition> offsets, String digest, List<String> warnings) {}
 
@@ -128,32 +128,31 @@ public final class GroupDeletion {
   }
 
   private List<String> warnings(Groups groups, String group) {
-    if (ShareProtocol.describe(groups, group).isEmpty()) {
-      return List.of();
-    }
+    boolean isQueue = ShareProtocol.describe(groups, group).isPresent();
     GroupConfig config = groups.config(group);
-    if (config.withKafkaDefaults(false).shareOffsetReset().isPresent()) {
+    if (isQueue && config.withKafkaDefaults(false).shareOffsetReset().isPresent()) {
       String start = config.value(GroupConfigKey.SHARE_AUTO_OFFSET_RESET);
+      String effect =
+          switch (start) {
+            case "earliest" -> "runs every job again";
+            case "latest" -> "skips the waiting jobs";
+            default -> "can repeat finished jobs and skip waiting ones";
+          };
       return List.of(
           "share.auto.offset.reset=%s still applies after the deletion, so the group's next worker %s."
-              .formatted(
-                  start,
-                  switch (start) {
-                    case "earliest" -> "runs every job again";
-                    case "latest" -> "skips the waiting jobs";
-                    default -> "can repeat finished jobs and skip waiting ones";
-                  }));
+              .formatted(start, effect));
     }
     if (topics.formatVersion() < FormatVersion.QUEUES) {
       return List.of(
-          "Until `upgrade finalize`, the broker forgets which jobs a deleted group has finished, so its next worker can run them all again.");
+          "Until `upgrade finalize`, the broker forgets what a deleted group has finished, so a queue's next worker can run every job again.");
     }
-    return List.of(
-        "Where the group has finished jobs, its HTTP workers get 409 until you run `group reset`. Kafka clients %s."
-            .formatted(
-                config.kafkaDefaults()
-                    ? "skip the waiting jobs"
-                    : "continue at the deleted offsets"));
+    String kafka =
+        config.kafkaDefaults() ? "skip the waiting jobs" : "continue at the deleted offsets";
+    return isQueue
+        ? List.of(
+            "Where the group has finished jobs, its HTTP workers get 409 until you run `group reset`. Kafka clients %s."
+                .formatted(kafka))
+        : List.of();
   }
 
   private List<CommittedPartition> deleted(

@@ -243,8 +243,8 @@ public class EveryChangeAuditedIT {
     grpc("GroupService Delete", "group:'g'", "group.delete g ok t-0: 4 → -");
     grpc(
         "GroupService StartQueue",
-        "group:'q' topic:'t' start:QUEUE_START_EARLIEST",
-        "group.reset q ok t-0: - → 0");
+        "group:'declared' topic:'t' start:QUEUE_START_EARLIEST",
+        "group.reset declared ok t-0: - → 1, t-1: - → 0");
   }
 
   private void reset(int offset, String change) throws Exception {
