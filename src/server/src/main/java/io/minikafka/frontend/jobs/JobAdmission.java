@@ -11,9 +11,9 @@ import java.util.concurrent.Semaphore;
 import java.util.function.IntConsumer;
 
 /**
- * Measures the requests for jobs, and keeps them from the connections that probes need. This limit
- * also applies on a standby. It is above those of {@link JobPlaces}, so that the leader decides
- * which request yields.
+ * Measures the requests for jobs, and keeps them from the connections that probes need. A standby
+ * also limits their number. Its limit is above those of {@link JobPlaces}, so that the leader
+ * decides which request yields.
  */
 public final class JobAdmission {
   /** After the host check, and before a standby forwards the request. */
@@ -44,7 +44,10 @@ public final class JobAdmission {
   }
 
   private void limit(RoutingContext routing, Optional<JobRoute> route) {
-    if (broker.http().map(HttpUse::hasRoomForStream).orElse(true) && places.tryAcquire()) {
+    boolean hasRoom = broker.http().map(HttpUse::hasRoomForStream).orElse(true);
+    if (hasRoom && broker.state() instanceof BrokerAccess.State.Serving) {
+      routing.next();
+    } else if (hasRoom && places.tryAcquire()) {
       routing.addEndHandler(_ -> places.release());
       routing.next();
     } else {

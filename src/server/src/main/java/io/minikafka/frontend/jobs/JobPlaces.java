@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A request takes its place only after its login, because a failed login is delayed. If too
- *       many requests are in progress, the oldest pending login ends.
+ *       many requests are in progress, an old pending login ends.
  *   <li>If a request finds no place, the oldest wait of the group with the most waits ends.
  *   <li>That wait also ends if the limit on waits is reached, and a smaller group wants to wait.
  * </ul>
@@ -50,9 +50,9 @@ final class JobPlaces {
     synchronized (this) {
       logins.add(place);
       if (used + logins.size() > maxWithLogins) {
-        logins
-            .getFirst()
-            .evict("Too many logins are pending or failing; check the credentials, and retry");
+        // The oldest logins finish, so that a client with a wrong password still sees some 401s.
+        Place old = logins.stream().skip(places / 16).findFirst().orElseThrow();
+        old.evict("Too many logins are pending or failing; check the credentials, and retry");
       }
     }
     return place;
