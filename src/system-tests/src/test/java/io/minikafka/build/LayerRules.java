@@ -32,6 +32,7 @@ final class LayerRules {
       Map.ofEntries(
           entry("protocol security net frontend app client cli", "javax"),
           entry("text", "org.apache.commons.io org.apache.commons.text"),
+          entry("disk", "com.sun.nio.file"),
           entry("kafkabatch", "com.github.luben.zstd net.jpountz org.xerial.snappy"),
           entry(
               "bookkeeper",

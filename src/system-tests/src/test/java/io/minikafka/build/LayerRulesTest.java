@@ -21,7 +21,7 @@ class LayerRulesTest {
   private static final String CONSOLE_MAY_USE =
       "io\\.minikafka\\.([^.]+|(console|admin|caller|text|codec|record|serde|cli|app\\.settings)\\..*"
           + "|frontend\\.grpc\\.local\\.(LocalChannels|Identity(.Profile)?)"
-          + "|time\\.LogRateLimiter|net\\.http\\.Responses"
+          + "|time\\.LogRateLimiter|net\\.http\\.(Responses|OpenCalls)"
           // The names and limits of health checks, without any state.
           + "|broker\\.health\\.(Check|Thresholds)"
           // The settings of single sign-on, without any state either.
