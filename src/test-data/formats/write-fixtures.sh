@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: write-fixtures.sh LAUNCHER OUTPUT_DIR KAFKA_CLIENTS_CLASS_PATH (needs kcat, and confluent-kafka and kafka-python for Python)
+# Usage: write-fixtures.sh LAUNCHER OUTPUT_DIR KAFKA_CLIENTS_CLASS_PATH (needs curl, kcat, and confluent-kafka and kafka-python for Python)
 # Writes the fixtures of a format version with the build that introduced it: a backup archive, the
 # data directory after SIGKILL and after a clean shutdown, and what that build reads (expected.txt).
 # StoredFormatsIT opens every fixture. Never regenerate those of a released version.
@@ -106,6 +106,21 @@ printf 'b:cancelled\nb:NULL\n' | "$m" produce reminders.later --key-separator : 
 "$m" topic alter reminders.later --config schedule.target.topic=
 echo waiting | "$m" produce reminders.later --key c --at "$(date -u -d "300 days ago" +%FT%TZ)"
 
+# Format version 8: a queue whose 40 running jobs have claims, and need pages.
+create videos
+seq 100 | "$m" produce videos
+"$m" group alter encoders --config share.record.lock.duration.ms=1h
+post() { curl -fsS -X POST -o /dev/null -w '%header{minikafka-receipt}' "http://$MINIKAFKA_ADMIN/v1/$1"; }
+for _ in $(seq 40); do
+  post groups/encoders/topics/videos/next >/dev/null
+  post "receipts/$(post groups/encoders/topics/videos/next)/accept"
+done
+# A used topic, whose only group is deleted.
+create mails
+seq 3 | "$m" produce mails
+"$m" consume mails --group mailers
+"$m" group delete mailers --yes
+
 # Format version 2. This comes later, because its member and its transaction time out.
 create kafka --config message.timestamp.type=LogAppendTime
 create kafka-compacted --config cleanup.policy=compact --config min.cleanable.dirty.ratio=0.01
@@ -171,6 +186,7 @@ start
   expect user list
   expect quota list
   expect group dead-letters sent
+  printf '%s\n' '$ group describe encoders' '{"totalLagRecords":60,"totalInFlightRecords":40}'
   # The records that wait get their letters once the topic exists.
   printf '%s\n' '$ topic create dlq.waiting --config errors.deadletterqueue.group.enable=true' '{}' \
     '$ consume dlq.waiting --follow --max 3' '{"value":"1"}' '{"value":"2"}' '{"value":"3"}'

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.minikafka.directory.FormatVersion;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.it.fixture.CommandLineRig;
 import io.minikafka.it.fixture.Launcher;
@@ -12,6 +13,11 @@ import io.minikafka.log.file.LocalMeta;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -77,6 +83,9 @@ public class StoredFormatsIT {
       if (fixture.endsWith("v2/clean.tar.gz")) {
         assertOnlyAConfirmedCommandFinalizes(rig);
       }
+      if (formatAfterStart(fixture) >= FormatVersion.QUEUES) {
+        assertDeletedGroupStillMarksItsTopicAsUsed(rig);
+      }
       if (expected.contains("consume transactions")) {
         assertOpenTransactionTimesOut(rig);
       }
@@ -126,6 +135,16 @@ public class StoredFormatsIT {
         $ upgrade finalize
         {"previousFormatVersion":8,"formatVersion":8}
         """);
+  }
+
+  private static void assertDeletedGroupStillMarksItsTopicAsUsed(CommandLineRig rig)
+      throws Exception {
+    String next =
+        "http://127.0.0.1:%d/v1/groups/new/topics/mails/next".formatted(rig.broker().httpPort());
+    var request = HttpRequest.newBuilder(URI.create(next)).POST(BodyPublishers.noBody()).build();
+    try (var client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      assertEquals(409, client.send(request, BodyHandlers.discarding()).statusCode());
+    }
   }
 
   private static void assertOpenTransactionTimesOut(CommandLineRig rig) throws Exception {
