@@ -146,7 +146,6 @@ public class SchemaGrpcService implements SchemaService {
             SchemaServiceEncodeResponse.newBuilder()
                 .setSchema(encoded.schema())
                 .setVersion(encoded.version())
-                .setEdited(request.getOriginalsCount() > 0)
                 .addAllWarnings(encoded.warning().stream().toList())
                 .addAllEncoded(
                     encoded.results().stream().map(UnsafeByteOperations::unsafeWrap).toList())

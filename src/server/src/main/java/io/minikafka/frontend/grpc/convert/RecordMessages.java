@@ -37,7 +37,6 @@ public final class RecordMessages {
     SearchPage.Progress progress = page.progress();
     var message =
         RecordServiceSearchResponse.newBuilder()
-            .setSupportsFilter(true)
             .setProgress(
                 SearchProgress.newBuilder()
                     .setScannedBytes(progress.scannedBytes())
