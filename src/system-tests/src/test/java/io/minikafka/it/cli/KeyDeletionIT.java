@@ -3,13 +3,13 @@ package io.minikafka.it.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.console.Visitor;
 import io.minikafka.it.fixture.CommandLineRig;
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.it.fixture.SharedRig;
 import io.minikafka.suite.Poll;
+import io.minikafka.suite.TestTools;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -177,7 +177,7 @@ class KeyDeletionIT {
         }
       }
       case KCAT -> {
-        assumeTrue(rig.shell("command -v kcat").exitCode() == 0, "no kcat; see .ci/tools.txt");
+        TestTools.require("kcat");
         assertEquals(0, rig.shell("kcat -P -t t -K: -b " + broker + " < " + lines).exitCode());
       }
     }
