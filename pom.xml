@@ -80,11 +80,11 @@
 
     <!-- To upgrade Quarkus:
          1. Remove each override below, and the pins in src/broker-parent/pom.xml, that the new BOM makes needless.
-         2. Review DataPort, ClusterPorts, Relays, HttpLimits, OpenCalls and LocalCall, which use the impl packages
-            of Vert.x. Review SettingsReader, HealthGrpcService and the filters in frontend.http and frontend.grpc.http,
-            which use
-            Quarkus's runtime classes. Review PausableInput, which depends on how Netty's epoll transport reads
-            after a disconnect, and run PausableInputTest and DepartureMemoryTest on Linux.
+         2. Review DataPort, ClusterPorts, Relays, LocalCall and net.http, which use the impl packages of Vert.x.
+            Review SettingsReader, HealthGrpcService, HostFilter and the filters in frontend.http and
+            frontend.grpc.http, which use Quarkus's runtime classes. Review PausableInput, which depends on how
+            Netty's epoll transport reads after a disconnect, and run PausableInputTest and DepartureMemoryTest on
+            Linux. Look for new and changed defaults in META-INF/quarkus-config-doc of Quarkus's jars.
          3. If the layout of target/quarkus-app changes, update the launcher, trim-natives, BenchCurves and
             src/benchmarks/run.
          4. Run ".ci/release long-commands long small-pod images", compare "minikafka bench start" before and
