@@ -1,0 +1,88 @@
+package io.minikafka.it.jobs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.it.cluster.Node;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A client of the topic {@code jobs} and its group {@code workers}. Like the manual's workers, it
+ * repeats a request a second after a lost connection, a 429 or a 5xx. It then uses the next broker,
+ * as a load balancer would. One thread.
+ */
+public final class HttpWorker implements AutoCloseable {
+  public record Job(String value, int attempt, String receipt, Duration lock) {}
+
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final List<String> addresses;
+  private int failures;
+
+  HttpWorker(List<String> addresses) {
+    this.addresses = addresses;
+  }
+
+  public void send(String value) throws InterruptedException {
+    HttpResponse<String> response = post("topics/jobs/records", value);
+    assertEquals(200, response.statusCode(), response::body);
+  }
+
+  public Optional<Job> next(Duration wait) throws InterruptedException {
+    var response = post("groups/workers/topics/jobs/next?wait=" + wait.toMillis() + "ms", "");
+    if (response.statusCode() == 204) {
+      return Optional.empty();
+    }
+    assertEquals(200, response.statusCode(), response::body);
+    var headers = response.headers();
+    return Optional.of(
+        new Job(
+            response.body(),
+            (int) headers.firstValueAsLong("Minikafka-Attempt").orElseThrow(),
+            headers.firstValue("Minikafka-Receipt").orElseThrow(),
+            Duration.ofMillis(headers.firstValueAsLong("Minikafka-Lock-Ms").orElseThrow())));
+  }
+
+  /** Returns the status: 204, or 410 if the lock is gone. */
+  public int settle(Job job, String action) throws InterruptedException {
+    return post("receipts/" + job.receipt + "/" + action, "").statusCode();
+  }
+
+  private HttpResponse<String> post(String path, String body) throws InterruptedException {
+    Instant limit = Instant.now().plusSeconds(Node.LIMIT_S);
+    for (; ; failures++) {
+      var uri = URI.create("http://" + addresses.get(failures % addresses.size()) + "/v1/" + path);
+      var request =
+          HttpRequest.newBuilder(uri)
+              .timeout(Duration.ofSeconds(90))
+              .POST(BodyPublishers.ofString(body));
+      Object problem;
+      try {
+        HttpResponse<String> response = http.send(request.build(), BodyHandlers.ofString());
+        if (response.statusCode() != 429 && response.statusCode() < 500) {
+          return response;
+        }
+        problem = response.body();
+      } catch (IOException e) {
+        problem = e;
+      }
+      assertTrue(Instant.now().isBefore(limit), uri + " keeps failing: " + problem);
+      Thread.sleep(1_000);
+    }
+  }
+
+  @Override
+  public void close() {
+    http.shutdownNow();
+  }
+}
