@@ -38,14 +38,17 @@ public final class DefaultDeployment implements AutoCloseable {
     this.cluster = new TestCluster(root);
   }
 
-  public void start(Setup setup, String launcher) throws Exception {
+  /**
+   * @param bucketFlags for the brokers of a cluster on a bucket
+   */
+  public void start(Setup setup, String launcher, String... bucketFlags) throws Exception {
     cluster.useLauncher(launcher);
     switch (setup) {
       case SINGLE -> brokers.add(singleBroker(launcher));
       case CLUSTER_ON_BUCKET -> {
         bucket = Minio.start(root.resolve("minio"));
         while (brokers.size() < 2) {
-          brokers.add(cluster.addBrokerOn(S3Server.url("cluster"), List.of()));
+          brokers.add(cluster.addBrokerOn(S3Server.url("cluster"), List.of(bucketFlags)));
           brokers.getLast().node().environment(bucket.environment());
         }
       }

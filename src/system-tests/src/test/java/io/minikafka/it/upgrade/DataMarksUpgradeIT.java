@@ -78,30 +78,30 @@ class DataMarksUpgradeIT {
       first.node().start().awaitOutput(" serves: ");
       createAcl(new Operator(first.adminAddress()));
 
-      rollAndGoBack(first.node(), second.node(), NO_BUCKET);
+      rollAndGoBack(first.node(), second.node());
     }
   }
 
   @Test
-  void anOpenClusterWithAclsRollsOnceItsSettingSaysSo() throws Exception {
+  void aClusterThatThePreviousReleaseHasOpenedRollsWithoutASetting() throws Exception {
     try (var cluster = new TestCluster(root).patient().useLauncher(previous).bootstrap()) {
       Broker first = cluster.addBroker();
       Broker second = cluster.addBroker();
       first.node().start(SECURED, admin).awaitOutput(" serves: ");
       createAcl(new Operator(first.adminAddress()));
-      replace(first.node(), previous).awaitOutput(" serves: ");
 
       second.node().useLauncher(Node.launcher()).start().awaitOutput("has served with security");
       assertFalse(new Operator(second.adminAddress()).isReady());
       assertEquals(143, second.node().terminate());
 
-      rollAndGoBack(first.node(), second.node(), OPEN, NO_BUCKET);
+      replace(first.node(), previous, OPEN).awaitOutput(" serves: ");
+      rollAndGoBack(first.node(), second.node());
     }
   }
 
   /** Each leader is stopped only once the other broker could follow it at once. */
-  private void rollAndGoBack(Node leader, Node other, String... newFlags) throws Exception {
-    other.useLauncher(Node.launcher()).start(newFlags).awaitOutput(" stands by: ");
+  private void rollAndGoBack(Node leader, Node other) throws Exception {
+    other.useLauncher(Node.launcher()).start().awaitOutput(" stands by: ");
     assertEquals(143, leader.terminate());
     other.awaitOutput(" serves: ");
     leader.start().awaitOutput(" stands by: ");

@@ -45,7 +45,7 @@ class OffsetGapUpgradeIT {
       node.useLauncher(previous).start().awaitOutput(" serves: ");
       operator.run(0, "topic create t");
       append("first");
-      restore(node, previous);
+      assertTrue(restore(node, previous).contains("a gap of 1,000,000 offsets"));
       append("restored");
 
       replace(node, Node.launcher());
@@ -54,7 +54,7 @@ class OffsetGapUpgradeIT {
           restore(node, Node.launcher(), "-Dminikafka.storage.offset-gap=5000")
               .contains("a gap of 5,000 offsets."));
       append("after-gap");
-      assertTrue(operator.run(0, "log tail t 0 --from 0").contains("5002  unused"));
+      assertTrue(operator.run(0, "log tail t 0 --from 0").contains("1005002  unused"));
 
       replace(node, previous);
       append("returned");

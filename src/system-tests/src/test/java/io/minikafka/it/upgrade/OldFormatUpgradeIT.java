@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rolls a cluster whose data is below format 6 from the previous release to this one, and back. */
+/**
+ * Rolls a cluster that has finalized no upgrade from the previous release to this one, and back.
+ * The previous release has raised its data to format 6, which it must keep.
+ */
 @Chaos
 @Upgrade
 @Timeout(900)
@@ -41,7 +44,7 @@ class OldFormatUpgradeIT {
       cluster.bootstrap();
       String peers = Peer.join(cluster.voters());
       restore(List.of(), peers);
-      rollThereAndBack(cluster.addBroker(), cluster.addBroker(), 2);
+      rollThereAndBack(cluster.addBroker(), cluster.addBroker());
     }
   }
 
@@ -58,8 +61,7 @@ class OldFormatUpgradeIT {
       Broker second = cluster.addBrokerOn(url, flags);
       first.node().environment(proxy.environment());
       second.node().environment(proxy.environment());
-      // The previous release raises a cluster on a bucket to format 5.
-      rollThereAndBack(first, second, 5);
+      rollThereAndBack(first, second);
     }
   }
 
@@ -75,25 +77,25 @@ class OldFormatUpgradeIT {
     }
   }
 
-  private void rollThereAndBack(Broker first, Broker second, int oldFormat) throws Exception {
+  private void rollThereAndBack(Broker first, Broker second) throws Exception {
     first.node().start().awaitOutput(" serves: ");
     String records = orders(first);
     assertTrue(records.contains("order 2"), records);
 
     second.node().useLauncher(Node.launcher()).start().awaitOutput(" stands by: ");
-    assertFormat(first, oldFormat);
+    assertOldFormat(first);
 
     handOver(first, second);
-    assertFormat(second, 6);
-    // The previous release must be able to follow what the raised data now gets.
+    assertOldFormat(second);
+    // The previous release must be able to follow what this one writes.
     first.node().start().awaitOutput(" stands by: ");
     run(second, "topic create new");
-    run(second, "log append orders 0 --value raised");
-    assertEquals(records + "raised\n", orders(second));
+    run(second, "log append orders 0 --value upgraded");
+    assertEquals(records + "upgraded\n", orders(second));
 
     handOver(second, first);
-    assertFormat(first, 6);
-    assertEquals(records + "raised\n", orders(first));
+    assertOldFormat(first);
+    assertEquals(records + "upgraded\n", orders(first));
     run(first, "log append new 0 --value returned");
     run(first, "log verify");
   }
@@ -103,9 +105,9 @@ class OldFormatUpgradeIT {
     standby.node().awaitOutput(" serves: ");
   }
 
-  private static void assertFormat(Broker leader, int format) throws Exception {
+  private static void assertOldFormat(Broker leader) throws Exception {
     String status = run(leader, "upgrade status");
-    assertTrue(status.contains(" %d of ".formatted(format)), status);
+    assertTrue(status.contains(" 6 of "), status);
   }
 
   private static String orders(Broker leader) throws Exception {

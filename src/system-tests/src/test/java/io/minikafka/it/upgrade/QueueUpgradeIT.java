@@ -1,0 +1,209 @@
+package io.minikafka.it.upgrade;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.it.cluster.Node;
+import io.minikafka.it.jobs.DefaultDeployment;
+import io.minikafka.it.jobs.DefaultDeployment.Setup;
+import io.minikafka.it.jobs.HttpWorker;
+import io.minikafka.it.jobs.HttpWorker.Job;
+import io.minikafka.suite.Chaos;
+import io.minikafka.suite.Upgrade;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Changes the release under a queue with waiting, running, retrying, failed and finished jobs.
+ * Every delivery is checked against the job's state and attempts, and every job must be accepted
+ * once.
+ */
+@Chaos
+@Upgrade
+@Timeout(900)
+class QueueUpgradeIT {
+  /** The jobs of each state that one release adds. Together they have the ranges of three pages. */
+  private static final int JOBS_PER_STATE = 20;
+
+  private enum State {
+    WAITING,
+    RUNNING,
+    RETRYING,
+    FAILED,
+    FINISHED
+  }
+
+  private final String previous =
+      Path.of(System.getProperty("it.previous.launcher")).toAbsolutePath().toString();
+  private final Map<String, State> states = new TreeMap<>();
+  private final Map<String, Integer> attempts = new HashMap<>();
+  private final List<Job> running = new ArrayList<>();
+  private DefaultDeployment deployment;
+  private HttpWorker worker;
+
+  @BeforeEach
+  void prepare(@TempDir Path root) throws Exception {
+    deployment = new DefaultDeployment(root);
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    try (var _ = worker) {
+      deployment.close();
+    }
+  }
+
+  @Test
+  void singleBroker() throws Exception {
+    upgradeGoBackAndFinalize(Setup.SINGLE);
+  }
+
+  @Test
+  void clusterOnABucket() throws Exception {
+    upgradeGoBackAndFinalize(Setup.CLUSTER_ON_BUCKET);
+  }
+
+  @Test
+  void clusterWithStorageNodes() throws Exception {
+    upgradeGoBackAndFinalize(Setup.CLUSTER_WITH_STORAGE_NODES);
+  }
+
+  private void upgradeGoBackAndFinalize(Setup setup) throws Exception {
+    // The test makes 2,000 requests in a row, and each waits for the next PUT.
+    deployment.start(setup, previous, "-Dminikafka.cluster.write-interval-ms=10");
+    worker = deployment.newWorker();
+    deployment.run("topic create jobs");
+    // No lock and no delay may end by itself, so that the state of each job is known.
+    deployment.run("group alter workers --config share.record.lock.duration.ms=1h");
+    setRetryDelay("1h");
+    addJobsInEveryState();
+
+    replaceBrokers(Node.launcher());
+    addJobsInEveryState();
+    assertFormat("7 of 8");
+
+    replaceBrokers(previous);
+    finishEveryJob();
+    setRetryDelay("1h");
+    addJobsInEveryState();
+
+    replaceBrokers(Node.launcher());
+    addJobsInEveryState();
+    deployment.run("upgrade finalize --yes");
+    assertFormat("8 of 8");
+    // A lock from before the finalization is stored with its next renewal.
+    settleRunningJobs("renew", 204);
+    addJobsInEveryState();
+    deployment.killLeader();
+    settleRunningJobs("renew", 204);
+
+    Node leader = deployment.stopBrokers();
+    leader.useLauncher(previous).start().assertRefused(1, "version 8");
+    leader.useLauncher(Node.launcher());
+    deployment.awaitAllBrokers();
+    finishWaitingJobs();
+    settleRunningJobs("accept", 204);
+    endRunningJobs(State.FINISHED);
+    finishEveryJob();
+  }
+
+  private void addJobsInEveryState() throws Exception {
+    finishWaitingJobs();
+    for (int i = 0; i < JOBS_PER_STATE; i++) {
+      running.add(sendAndTake());
+      settle(sendAndTake(), "accept", State.FINISHED);
+      settle(sendAndTake(), "release", State.RETRYING);
+      settle(sendAndTake(), "reject", State.FAILED);
+    }
+    for (int i = 0; i < JOBS_PER_STATE; i++) {
+      send();
+    }
+  }
+
+  /** Until the upgrade is finalized, a restart ends the locks, and their jobs run again. */
+  private void replaceBrokers(String launcher) throws Exception {
+    deployment.replaceBrokers(launcher);
+    settleRunningJobs("accept", 410);
+    endRunningJobs(State.WAITING);
+  }
+
+  private void finishWaitingJobs() throws Exception {
+    while (states.containsValue(State.WAITING)) {
+      settle(take(), "accept", State.FINISHED);
+    }
+    assertEquals(Optional.empty(), worker.next(Duration.ZERO));
+  }
+
+  private void finishEveryJob() throws Exception {
+    finishWaitingJobs();
+    setRetryDelay("0");
+    states.replaceAll((_, state) -> state == State.RETRYING ? State.WAITING : state);
+    finishWaitingJobs();
+
+    deployment.run("group redrive workers --yes");
+    attempts.keySet().removeIf(job -> states.get(job) == State.FAILED);
+    states.replaceAll((_, state) -> state == State.FAILED ? State.WAITING : state);
+    finishWaitingJobs();
+    String group = deployment.run("group describe workers");
+    // The partition, committed offset, log start, high watermark and lag.
+    assertTrue(
+        group.matches("(?s).*\\njobs +0 +(%d) +0 +\\1 +0 .*".formatted(states.size())), group);
+  }
+
+  private void send() throws Exception {
+    String job = "job" + states.size();
+    states.put(job, State.WAITING);
+    worker.send(job);
+  }
+
+  private Job sendAndTake() throws Exception {
+    send();
+    return take();
+  }
+
+  private Job take() throws Exception {
+    Job job =
+        worker
+            .next(Duration.ofSeconds(30))
+            .orElseThrow(() -> new AssertionError("waiting jobs are lost: " + states));
+    assertEquals(State.WAITING, states.put(job.value(), State.RUNNING), job::toString);
+    assertEquals(attempts.merge(job.value(), 1, Integer::sum), job.attempt(), job::toString);
+    return job;
+  }
+
+  private void settle(Job job, String action, State next) throws Exception {
+    assertEquals(204, worker.settle(job, action), job::toString);
+    states.put(job.value(), next);
+  }
+
+  private void settleRunningJobs(String action, int status) throws Exception {
+    for (Job job : running) {
+      assertEquals(status, worker.settle(job, action), () -> action + " " + job);
+    }
+  }
+
+  private void endRunningJobs(State next) {
+    running.forEach(job -> states.put(job.value(), next));
+    running.clear();
+  }
+
+  private void setRetryDelay(String delay) throws Exception {
+    deployment.run("group alter workers --config share.retry.backoff.ms=" + delay);
+  }
+
+  private void assertFormat(String format) throws Exception {
+    String status = deployment.run("upgrade status");
+    assertTrue(status.contains(format), status);
+  }
+}
