@@ -10,13 +10,14 @@ import java.nio.channels.ByteChannel;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
-/** Speaks just enough HTTP/1.1 for the routes of jobs. The group has the topic's name. */
+/** Speaks just enough HTTP/1.1 for the routes of jobs. */
 final class HttpJobClient implements JobClient {
   private static final byte[] NO_BODY = {};
 
   private final ByteChannel channel;
   private final ServerAddress server;
   private final String topic;
+  private final String group;
   private final String authorization;
   private final byte[] response = new byte[16 << 10];
 
@@ -24,10 +25,11 @@ final class HttpJobClient implements JobClient {
   private String head = "";
   private int length;
 
-  HttpJobClient(TrialBroker broker, TrialTopic topic) throws IOException {
+  HttpJobClient(TrialBroker broker, TrialTopic topic, String group) throws IOException {
     this.server = broker.http();
     this.channel = TlsChannel.connect(server, broker.certificate());
     this.topic = topic.name();
+    this.group = group;
     this.authorization =
         broker.security().map(user -> "\r\nAuthorization: " + user.basicCredentials()).orElse("");
   }
@@ -39,14 +41,19 @@ final class HttpJobClient implements JobClient {
 
   @Override
   public boolean work(int waitMs, Consumer<ByteBuffer> run) throws IOException {
-    post("/v1/groups/" + topic + "/topics/" + topic + "/next?wait=" + waitMs + "ms", NO_BODY);
-    String receipt = header("Minikafka-Receipt");
+    String receipt = take(waitMs);
     if (receipt.isEmpty()) {
       return false;
     }
     run.accept(ByteBuffer.wrap(response).slice(head.length(), length - head.length()));
     post("/v1/receipts/" + receipt + "/accept", NO_BODY);
     return true;
+  }
+
+  /** Locks a job and returns its receipt, or an empty string if none came within the wait. */
+  String take(int waitMs) throws IOException {
+    post("/v1/groups/" + group + "/topics/" + topic + "/next?wait=" + waitMs + "ms", NO_BODY);
+    return header("Minikafka-Receipt");
   }
 
   private void post(String path, byte[] body) throws IOException {

@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import io.minikafka.bench.model.RecordValues;
 import io.minikafka.bench.model.Spread;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -15,7 +14,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
@@ -28,7 +26,6 @@ import picocli.CommandLine.Option;
 final class HttpJobs implements Callable<Integer> {
   private static final int JOB_BYTES = 1_000;
   private static final int WAIT_MS = 1_000;
-  private static final Executor THREADS = Thread.ofPlatform().daemon()::start;
 
   enum Protocol {
     KAFKA,
@@ -59,11 +56,6 @@ final class HttpJobs implements Callable<Integer> {
   private record Rate(double perSecond, double brokerCpuMicros) {}
 
   private record Round(Protocol protocol, Rate sends, Rate jobs, LatencySeries latency) {}
-
-  /** Returns false to stop its connection. */
-  private interface Step {
-    boolean run(JobClient client) throws IOException;
-  }
 
   @Override
   public Integer call() throws Exception {
@@ -116,7 +108,7 @@ final class HttpJobs implements Callable<Integer> {
   private final class Queue implements AutoCloseable {
     private final TrialBroker broker;
     private final TrialTopic topic;
-    private final List<JobClient> clients = new ArrayList<>();
+    private final JobClients<JobClient> clients;
 
     /** Sends while the others wait for jobs. */
     private final JobClient sender;
@@ -124,26 +116,26 @@ final class HttpJobs implements Callable<Integer> {
     Queue(TrialBroker broker, Protocol protocol, String name) throws Exception {
       this.broker = broker;
       this.topic = TrialTopic.create(broker, name, 1, Map.of());
-      while (clients.size() <= connections) {
-        clients.add(
-            switch (protocol) {
-              case KAFKA -> new KafkaJobClient(broker, topic);
-              case HTTP -> new HttpJobClient(broker, topic);
-            });
-      }
-      this.sender = clients.removeLast();
+      Callable<JobClient> connect =
+          () ->
+              switch (protocol) {
+                case KAFKA -> new KafkaJobClient(broker, topic, name);
+                case HTTP -> new HttpJobClient(broker, topic, name);
+              };
+      this.clients = new JobClients<>(connections, connect);
+      this.sender = connect.call();
     }
 
-    Rate measure(Step step) {
+    Rate measure(JobClients.Step<JobClient> step) {
       var count = new LongAdder();
       double cpuBefore = broker.cpuNanos();
       long began = System.nanoTime();
-      repeat(
-              client -> {
-                boolean done = step.run(client);
-                count.add(done ? 1 : 0);
-                return done && System.nanoTime() - began < SECONDS.toNanos(seconds);
-              })
+      clients
+          .repeat(client -> {
+            boolean done = step.run(client);
+            count.add(done ? 1 : 0);
+            return done && System.nanoTime() - began < SECONDS.toNanos(seconds);
+          })
           .join();
       return new Rate(
           count.doubleValue() * 1e9 / (double) (System.nanoTime() - began),
@@ -155,7 +147,7 @@ final class HttpJobs implements Callable<Integer> {
       int[] micros = new int[seconds * LatencySeries.PER_SECOND];
       var received = new AtomicInteger();
       CompletableFuture<?> workers =
-          repeat(client -> {
+          clients.repeat(client -> {
             client.work(
                 WAIT_MS,
                 job ->
@@ -178,30 +170,10 @@ final class HttpJobs implements Callable<Integer> {
       return new LatencySeries("", micros);
     }
 
-    /** Repeats the step on every connection, each on its own thread. */
-    private CompletableFuture<?> repeat(Step step) {
-      return CompletableFuture.allOf(
-          clients.stream()
-              .map(client -> CompletableFuture.runAsync(() -> repeat(step, client), THREADS))
-              .toArray(CompletableFuture<?>[]::new));
-    }
-
-    private static void repeat(Step step, JobClient client) {
-      try {
-        while (step.run(client)) {
-          // The step does the work.
-        }
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
-
     @Override
     public void close() throws IOException {
       sender.close();
-      for (JobClient client : clients) {
-        client.close();
-      }
+      clients.close();
       topic.close();
     }
   }

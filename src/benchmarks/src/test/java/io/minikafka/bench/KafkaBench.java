@@ -22,6 +22,7 @@ import picocli.CommandLine.Command;
       NetworkFaults.class,
       BackPressure.class,
       HttpJobs.class,
+      BusyQueues.class,
       CommandCosts.class
     })
 final class KafkaBench {

@@ -35,16 +35,17 @@ final class KafkaJobClient implements JobClient {
 
   private final KafkaSocket socket;
   private final String topic;
+  private final String group;
   private final Uuid topicId;
   private final String member = Uuid.randomUuid().toString();
   private List<AcknowledgementBatch> accepted = List.of();
   private long nextHeartbeatNanos = System.nanoTime();
   private int sessionEpoch;
 
-  /** The group has the topic's name. */
-  KafkaJobClient(TrialBroker broker, TrialTopic topic) throws IOException {
+  KafkaJobClient(TrialBroker broker, TrialTopic topic, String group) throws IOException {
     this.socket = new KafkaSocket(broker.data().toString(), broker.certificate(), 64 << 10);
     this.topic = topic.name();
+    this.group = group;
     this.topicId = topic.id();
     if (broker.security().isPresent()) {
       socket.logIn(Security.USER, broker.security().get().password());
@@ -75,7 +76,7 @@ final class KafkaJobClient implements JobClient {
     wanted.partitions().add(new FetchPartition().setAcknowledgementBatches(accepted));
     var request =
         new ShareFetchRequestData()
-            .setGroupId(topic)
+            .setGroupId(group)
             .setMemberId(member)
             .setShareSessionEpoch(sessionEpoch++)
             .setMaxWaitMs(waitMs)
@@ -104,7 +105,7 @@ final class KafkaJobClient implements JobClient {
   private void heartbeat() throws IOException {
     var join =
         new ShareGroupHeartbeatRequestData()
-            .setGroupId(topic)
+            .setGroupId(group)
             .setMemberId(member)
             .setSubscribedTopicNames(List.of(topic));
     check(
