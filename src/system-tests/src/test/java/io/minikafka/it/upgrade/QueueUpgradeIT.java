@@ -1,6 +1,7 @@
 package io.minikafka.it.upgrade;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.it.cluster.Node;
@@ -108,14 +109,24 @@ class QueueUpgradeIT {
     deployment.killLeader();
     settleRunningJobs("renew", 204);
 
-    Node leader = deployment.stopBrokers();
-    leader.useLauncher(previous).start().assertRefused(1, "version 8");
-    leader.useLauncher(Node.launcher());
-    deployment.awaitAllBrokers();
+    assertPreviousReleaseRefuses(setup);
     finishWaitingJobs();
     settleRunningJobs("accept", 204);
     endRunningJobs(State.FINISHED);
     finishEveryJob();
+  }
+
+  private void assertPreviousReleaseRefuses(Setup setup) throws Exception {
+    Node broker = deployment.stopBrokers().useLauncher(previous).start();
+    if (setup == Setup.SINGLE) {
+      broker.assertRefused(1, "has version 8, this broker knows version 7");
+    } else {
+      broker.awaitOutput("cannot take over: the cluster has directory format 8");
+      assertEquals(143, broker.terminate());
+      assertFalse(broker.output().contains(" serves: "), broker.output());
+    }
+    broker.useLauncher(Node.launcher());
+    deployment.awaitAllBrokers();
   }
 
   private void addJobsInEveryState() throws Exception {
