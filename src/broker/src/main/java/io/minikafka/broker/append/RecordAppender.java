@@ -52,6 +52,9 @@ public final class RecordAppender {
   private static final Map<Partition, Integer> TURNS =
       Collections.synchronizedMap(new WeakHashMap<>());
 
+  /** A Java worker takes a whole batch by default, and must finish it within one lock. */
+  private static final int COPY_BATCH_BYTES = 64 << 10;
+
   private final Topic topic;
   private final OptionalInt fixedPartition;
   private final KeyPlacement keys;
@@ -65,6 +68,10 @@ public final class RecordAppender {
   private final List<Slot> slots = new ArrayList<>();
   private SegmentAllocator memory = (size, _) -> MemorySegment.ofArray(new byte[(int) size]);
   private boolean isOrdered;
+
+  /** Only a single record makes a larger batch. */
+  private int maxBatchBytes = Integer.MAX_VALUE;
+
   private int keyless = -1;
   private long bytes;
 
@@ -101,10 +108,15 @@ public final class RecordAppender {
     this.charge = charge;
   }
 
-  /** For records that the broker itself writes, which no quota covers. */
+  /**
+   * For jobs that the broker itself writes, which no quota covers. Each is a batch of its own, so
+   * that workers can share them.
+   */
   public static RecordAppender forBroker(Target to) {
     var keys = KeyPlacement.always(TopicKeys.DEFAULT);
-    return new RecordAppender(to.topic(), OptionalInt.of(to.number()), keys, false, _ -> {});
+    var jobs = new RecordAppender(to.topic(), OptionalInt.of(to.number()), keys, false, _ -> {});
+    jobs.maxBatchBytes = 0;
+    return jobs;
   }
 
   /** A caller over its quota is refused, because a delayed request would hold its memory. */
@@ -215,7 +227,8 @@ public final class RecordAppender {
     ByteBuffer entry = one.buffer().slice(one.entriesAt(), one.limit() - one.entriesAt());
     int added = entry.limit();
     Batch batch = open.get(target.number());
-    if (batch == null || batch.bytes + added > target.partition().settings().maxMessageBytes()) {
+    int limit = Math.min(maxBatchBytes, target.partition().settings().maxMessageBytes());
+    if (batch == null || batch.bytes + added > limit) {
       batch = new Batch(target, one);
       batches.add(batch);
       open.put(target.number(), batch);
@@ -237,6 +250,7 @@ public final class RecordAppender {
       Durability wanted, Executor executor, Consumer<RecordAppender> fill) {
     Arena arena = Arena.ofShared();
     memory = arena;
+    maxBatchBytes = Math.min(maxBatchBytes, COPY_BATCH_BYTES);
     return CompletableFuture.runAsync(() -> fill.accept(this), executor)
         .thenCompose(_ -> append(wanted))
         // Closing a shared arena stops every thread briefly; not on a flush thread.
@@ -256,8 +270,14 @@ public final class RecordAppender {
       // An exception must not make the caller free the memory of appends that have started.
       List<CheckedBatch> joined = batches.stream().map(batch -> batch.join(memory)).toList();
       Map<Integer, Refusal> failures = new ConcurrentHashMap<>();
+      boolean mustDrain = false;
       for (int i = 0; i < batches.size(); i++) {
-        append(batches.get(i), joined.get(i), wanted, failures);
+        mustDrain |= offer(batches.get(i), joined.get(i), wanted, failures);
+        // The broker's own jobs have one partition, and share a write.
+        if (mustDrain && (maxBatchBytes > 0 || i == batches.size() - 1)) {
+          batches.get(i).to.partition().drain();
+          mustDrain = false;
+        }
       }
     }
     return CompletableFuture.allOf(
@@ -265,17 +285,18 @@ public final class RecordAppender {
         .thenApply(_ -> slots.stream().map(at -> at.batch.outcome.join().apply(at.index)).toList());
   }
 
-  private void append(
+  /** Returns whether the partition must be drained. */
+  private boolean offer(
       Batch batch, CheckedBatch joined, Durability wanted, Map<Integer, Refusal> failures) {
     int number = batch.to.number();
     int scope = isOrdered ? 0 : number;
     Refusal earlier = failures.get(scope);
     if (earlier != null) {
       batch.fail(earlier);
-      return;
+      return false;
     }
     Partition partition = batch.to.partition();
-    partition.append(
+    return partition.offer(
         joined,
         wanted,
         result -> {

@@ -15,17 +15,25 @@ import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.serde.ClientHash;
+import io.minikafka.topic.Topic;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.ForkJoinPool;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RecordAppenderTest {
   private static EmbeddedBroker broker;
@@ -97,6 +105,32 @@ class RecordAppenderTest {
       appendKeyless("b", false);
     }
     assertEquals(List.of(0, 1, 0, 1), partitions);
+  }
+
+  /** By default, a Java worker takes a whole batch, and must finish it within one lock. */
+  @ParameterizedTest
+  @CsvSource({"redriven, 1", "resent, 700"})
+  void copiesOfManyJobsDoNotAllGoToOneWorker(String name, int mostJobs) {
+    broker.createTopic(name, 1);
+    RecordAppender appender = begin(name, false);
+    if (name.equals("redriven")) {
+      Topic topic = appender.topic();
+      appender = RecordAppender.forBroker(new Target(topic, topic.partitions().getFirst()));
+    }
+    appender
+        .appendOffHeap(
+            Durability.FLUSHED,
+            ForkJoinPool.commonPool(),
+            out -> IntStream.range(0, 1_500).forEach(_ -> add(out, null)))
+        .join();
+
+    var bytes = new ByteArrayDeserializer();
+    var config = broker.clientConfig("group.id", name, "max.poll.records", "1");
+    try (var worker = new KafkaShareConsumer<>(config, bytes, bytes)) {
+      worker.subscribe(List.of(name));
+      int jobs = worker.poll(Duration.ofSeconds(60)).count();
+      assertTrue(jobs > 0 && jobs <= mostJobs, jobs + " jobs");
+    }
   }
 
   private static int appendKeyless(String topic, boolean validateOnly) {
