@@ -3,8 +3,8 @@ info:
   title: minikafka jobs
   version: "1"
   description: >-
-    Sends records and works off jobs. An error has a JSON body with a message, unless the HTTP server
-    cannot parse the request: that gives 414, 431 or 400 without a body. A request with an Origin header is refused.
+    Sends records and works off jobs. An error has a JSON body with a message, except over HTTP/2 for 431 and a malformed URL.
+    A request with an Origin header is refused.
 servers:
   - url: http://localhost:8080
 security:
@@ -270,8 +270,10 @@ components:
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
     LongUrl:
       description: The request line exceeds 14 KiB in HTTP/1.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
     LargeHeaders:
       description: The headers exceed 20 KiB in HTTP/1, or 64 KiB in HTTP/2.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
     SlowBody:
       description: The body did not arrive in time. Nothing is stored.
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
@@ -279,7 +281,7 @@ components:
       description: The group is not a share group, has renewal disabled, or is new to a used topic and needs `group reset`.
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
     OtherHash:
-      description: The record is a tombstone, and another hash probably placed its key.
+      description: The record is a tombstone, another hash probably placed its key, and the key is not among the newest records of its own partition.
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
     Gone:
       description: The receipt's lock, group or topic is gone. A repeated accept gets this too.

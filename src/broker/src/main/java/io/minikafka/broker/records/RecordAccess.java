@@ -9,6 +9,7 @@ import io.minikafka.broker.append.AppendedRecord;
 import io.minikafka.broker.append.Destination;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.match.TimeLimit;
+import io.minikafka.broker.records.keys.KeyPlacement;
 import io.minikafka.broker.records.keys.TopicKeys;
 import io.minikafka.broker.records.resend.JobCopyRules;
 import io.minikafka.broker.records.resend.RecordResender;
@@ -28,6 +29,7 @@ import io.minikafka.broker.records.search.ShownRecord;
 import io.minikafka.broker.schema.SchemaCache;
 import io.minikafka.caller.Caller;
 import io.minikafka.result.Result;
+import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicPrecondition;
 import io.minikafka.topic.Topics;
 import java.time.InstantSource;
@@ -262,10 +264,16 @@ public final class RecordAccess {
   }
 
   /** Runs {@link TopicKeys#sample} on the search threads. */
-  public CompletableFuture<Result<TopicKeys>> sampleKeys(String topic, boolean mayDownload) {
+  public CompletableFuture<Result<TopicKeys>> sampleKeys(String topic) {
     return CompletableFuture.supplyAsync(
-        () -> locator.topic(topic).map(found -> TopicKeys.sample(found, mayDownload)),
+        () -> locator.topic(topic).map(found -> TopicKeys.sample(found, true)),
         dependencies.executor);
+  }
+
+  /** Runs {@link TopicKeys#keepingDefault} on the search threads. */
+  public CompletableFuture<KeyPlacement> placeTombstone(Topic topic, byte[] key) {
+    return CompletableFuture.supplyAsync(
+        () -> TopicKeys.sample(topic, false).keepingDefault(key), dependencies.executor);
   }
 
   private ShownRecord shown(Caller caller, Display display, String topic) {

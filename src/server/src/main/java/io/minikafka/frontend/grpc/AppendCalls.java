@@ -60,7 +60,7 @@ final class AppendCalls {
     return infersHash(request)
         ? controls
             .records()
-            .sampleKeys(request.getTopic(), true)
+            .sampleKeys(request.getTopic())
             .thenCompose(sample -> sample.map(TopicKeys::following).compose(append))
         : placement(request.getPartitioner(), KeyPlacement.always(ClientHash.FNV1A))
             .compose(append);

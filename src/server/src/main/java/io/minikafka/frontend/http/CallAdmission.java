@@ -87,8 +87,8 @@ public class CallAdmission {
         : 0;
   }
 
-  /** Records whether a route for jobs takes each chunk of the body as it arrives. */
-  public static void setBodyIsRead(RoutingContext routing, boolean isRead) {
-    routing.put(BODY_IS_READ, isRead);
+  /** Records that a route for jobs takes each chunk of the body as it arrives. */
+  public static void setBodyIsRead(RoutingContext routing) {
+    routing.put(BODY_IS_READ, true);
   }
 }

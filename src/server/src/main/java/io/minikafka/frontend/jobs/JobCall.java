@@ -147,15 +147,10 @@ final class JobCall extends HttpCall<JobError> {
       continued = true;
       response().writeContinue();
     }
-    CallAdmission.setBodyIsRead(routing, true);
+    CallAdmission.setBodyIsRead(routing);
     if (!request().isEnded()) {
       request().resume();
     }
-  }
-
-  void pauseBody() {
-    CallAdmission.setBodyIsRead(routing, false);
-    request().pause();
   }
 
   private boolean awaitsContinue() {

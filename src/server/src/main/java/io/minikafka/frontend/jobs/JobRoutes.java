@@ -34,6 +34,17 @@ public final class JobRoutes {
 
   public void install(Router router) {
     onJobPaths(router, ROUTE_ORDER, this::serve);
+    router.route().order(ROUTE_ORDER).failureHandler(JobRoutes::explainFailure);
+  }
+
+  /** The router itself refuses a request without a valid host. */
+  private static void explainFailure(RoutingContext routing) {
+    String path = routing.request().path();
+    if (routing.statusCode() == 400 && path != null && JobPaths.contains(path)) {
+      JobPaths.refuse(routing, 400, "The Host header is missing or malformed");
+    } else {
+      routing.next();
+    }
   }
 
   /** The handler gets no route if the path has one of the prefixes but is otherwise unknown. */

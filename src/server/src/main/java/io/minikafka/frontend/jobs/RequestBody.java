@@ -3,6 +3,7 @@ package io.minikafka.frontend.jobs;
 import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.net.SlowFrameTimer;
 import io.minikafka.net.SpooledFrame;
+import io.minikafka.net.http.HttpLimits;
 import io.minikafka.net.memory.NetMemory;
 import io.minikafka.net.memory.Reservation;
 import io.minikafka.record.BatchCheck;
@@ -16,7 +17,6 @@ import io.vertx.core.http.HttpVersion;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>While the body arrives, only the buffer for the bytes so far is counted. Those bytes move
  *       to the spool if they are many and memory is short, or if others wait for memory after a
- *       slow frame's grace period. If the disk refuses them, they stay in memory.
+ *       slow frame's grace period. If the disk refuses them, they stay in memory. While memory is
+ *       nearly full, the connection is not read during a write, so further bytes wait in the
+ *       socket.
  *   <li>The complete body reserves its length like a frame. If it has to wait, it waits in the
  *       spool, so waiting bodies cannot hold the memory that they wait for.
  *   <li>With its reservation, it reads back what it has spooled.
@@ -38,8 +40,11 @@ import org.jspecify.annotations.Nullable;
 final class RequestBody {
   static final int MAX_BYTES = 1 << 20;
 
-  /** How many bodies may wait for the disk. The HTTP server holds up to 128 KiB of each. */
-  static final int MAX_WAITING = 24;
+  /**
+   * Each paused body can exceed the memory limit by one read. The limit is at most a quarter of the
+   * direct memory, so a body is refused only at this multiple of it.
+   */
+  private static final int MAX_LIMITS = 3;
 
   /** An arriving body may have this much in memory, even beyond the limit. */
   private static final int SMALL_BYTES = 16 << 10;
@@ -48,7 +53,6 @@ final class RequestBody {
 
   private final JobCall call;
   private final NetMemory memory;
-  private final Semaphore waitingPlaces;
   private final long otherBytes;
   private final long arrival;
 
@@ -65,7 +69,6 @@ final class RequestBody {
   private boolean writeFailed;
   private boolean graceRunning;
   private boolean paused;
-  private boolean hasPlace;
 
   /** Set when the body is complete. */
   private @Nullable Reservation reservation;
@@ -80,12 +83,10 @@ final class RequestBody {
 
   /**
    * @param otherBytes the size of the record without its value
-   * @param waitingPlaces shared by all bodies, with {@link #MAX_WAITING} permits
    */
-  RequestBody(JobCall call, long otherBytes, Semaphore waitingPlaces) {
+  RequestBody(JobCall call, long otherBytes) {
     this.call = call;
     this.memory = call.memory();
-    this.waitingPlaces = waitingPlaces;
     this.otherBytes = otherBytes;
     this.arrival = memory.nextArrival();
     this.length = announcedLength(call.request());
@@ -136,12 +137,12 @@ final class RequestBody {
       return;
     }
     startGrace();
-    if (tail.readableBytes() > SMALL_BYTES && memory.isShort()) {
-      if (!writing && !writeFailed) {
-        spool();
-      } else if (memory.isNearlyFull()) {
-        pause();
-      }
+    boolean mustLeave = tail.readableBytes() > SMALL_BYTES && memory.isShort();
+    if (mustLeave && !writing && !writeFailed) {
+      spool();
+    }
+    if ((mustLeave || writing) && memory.isNearlyFull()) {
+      pause();
     }
   }
 
@@ -151,7 +152,7 @@ final class RequestBody {
     int needed = tail.readableBytes() + more.readableBytes();
     if (needed > had) {
       long toCome = Math.max(0, (length < 0 ? MAX_BYTES : length) - receivedBytes);
-      int capacity = Math.clamp(2L * had, needed, needed + (int) toCome);
+      int capacity = paused ? needed : Math.clamp(2L * had, needed, needed + (int) toCome);
       tail = had == 0 ? allocate(capacity) : tail.capacity(capacity);
       memory.addToFrames(capacity - had);
     }
@@ -200,32 +201,27 @@ final class RequestBody {
   private void onSpooled() {
     if (reservation != null) {
       advance();
-    } else if (paused) {
-      // A fast sender keeps its place until it has caught up, so that it is not refused halfway.
-      paused = false;
-      if (!writeFailed) {
-        spool();
-      }
-      call.resumeBody();
+    } else if (paused && !writeFailed && tail.readableBytes() > SMALL_BYTES) {
+      spool();
     } else {
-      leavePlace();
+      resume();
     }
   }
 
-  /** Stops reading until the disk has taken the previous bytes. */
+  /** Stops reading until the disk has taken the previous bytes. The current read still arrives. */
   private void pause() {
-    hasPlace = hasPlace || waitingPlaces.tryAcquire();
-    if (!hasPlace || writeFailed) {
+    if (writeFailed || memory.usedBytes() > MAX_LIMITS * memory.limitBytes()) {
       throw JobError.unavailable(NO_MEMORY);
     }
     paused = true;
-    call.pauseBody();
+    // Also if it was paused: another stream of the connection may have resumed it.
+    HttpLimits.setReading(call.request().connection(), false);
   }
 
-  private void leavePlace() {
-    if (hasPlace) {
-      hasPlace = false;
-      waitingPlaces.release();
+  private void resume() {
+    if (paused) {
+      paused = false;
+      HttpLimits.setReading(call.request().connection(), true);
     }
   }
 
@@ -233,7 +229,7 @@ final class RequestBody {
     if (length >= 0 && receivedBytes != length) {
       throw JobError.badRequest("The body's length differs from Content-Length");
     }
-    leavePlace();
+    resume();
     Runnable onGranted =
         () -> {
           granted = true;
@@ -321,7 +317,7 @@ final class RequestBody {
 
   /** Frees all that the body has used while it arrived, except a buffer that is being written. */
   private void dropParts() {
-    leavePlace();
+    resume();
     free(tail);
     tail = Unpooled.EMPTY_BUFFER;
     if (spooled != null) {

@@ -21,7 +21,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
 
 /**
@@ -34,7 +33,6 @@ final class SendHandler {
 
   private final long bodyTimeoutMs;
   private final InstantSource clock;
-  private final Semaphore waitingBodies = new Semaphore(RequestBody.MAX_WAITING);
 
   SendHandler(HttpSettings settings, InstantSource clock) {
     // The client should get an error before the port closes its connection.
@@ -46,10 +44,11 @@ final class SendHandler {
     KeyPlacement keys = KeyPlacement.always(TopicKeys.DEFAULT);
     Topic topic = begin(call, keys).topic();
     RawRecord head = withoutValue(call);
-    if (isNull(call.parameters()) && head.key() != null && topic.partitions().size() > 1) {
+    ByteBuffer key = head.key();
+    if (isNull(call.parameters()) && key != null && topic.partitions().size() > 1) {
       call.await(
-          call.records().sampleKeys(topic.name(), false),
-          sample -> read(call, head, JobError.orThrow(sample).keepingDefault()));
+          call.records().placeTombstone(topic, Bytes.of(key).toArray()),
+          checked -> read(call, head, checked));
     } else {
       read(call, head, keys);
     }
@@ -57,7 +56,7 @@ final class SendHandler {
 
   private void read(JobCall call, RawRecord head, KeyPlacement keys) {
     boolean isNull = isNull(call.parameters());
-    var body = new RequestBody(call, head.entryBytes(), waitingBodies);
+    var body = new RequestBody(call, head.entryBytes());
     body.read(
         bodyTimeoutMs,
         value -> {

@@ -25,7 +25,7 @@ final class KeyHashHandler {
   void infer(InferKeyHash.Request request, Consumer<Reply<InferKeyHash.Response>> done) {
     var _ =
         records
-            .thenCompose(access -> access.sampleKeys(request.topic(), true))
+            .thenCompose(access -> access.sampleKeys(request.topic()))
             .thenApply(KeyHashHandler::reply)
             .exceptionally(failure -> {
               LOG.log(Level.ERROR, "Sampling a topic's keys failed", failure);

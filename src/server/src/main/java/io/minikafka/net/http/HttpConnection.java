@@ -135,6 +135,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     usedNanos = awaitingSinceNanos;
     sentNanos = awaitingSinceNanos;
     scheduleCheck(ctx);
+    ctx.pipeline().addLast(new InvalidRequests());
     ctx.fireChannelActive();
     SslHandler tls = ctx.pipeline().get(SslHandler.class);
     if (tls != null) {
@@ -216,6 +217,14 @@ final class HttpConnection extends ChannelDuplexHandler {
     calls.ifPresent(OpenCalls::shed);
     ctx.fireChannelReadComplete();
     updateState(ctx);
+  }
+
+  /** The HTTP/2 codec keeps asking for data after {@link HttpLimits#setReading} has stopped it. */
+  @Override
+  public void read(ChannelHandlerContext ctx) {
+    if (ctx.channel().config().isAutoRead()) {
+      ctx.read();
+    }
   }
 
   @Override

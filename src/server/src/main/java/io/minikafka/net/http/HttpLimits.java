@@ -57,6 +57,18 @@ public final class HttpLimits extends ChannelInitializerExtension {
   }
 
   /**
+   * Stops or resumes reading the socket. A paused request would instead buffer up to 128 KiB more
+   * on the heap, where no limit counts them.
+   */
+  public static void setReading(io.vertx.core.http.HttpConnection connection, boolean reading) {
+    if (reading) {
+      ((ConnectionBase) connection).doResume();
+    } else {
+      ((ConnectionBase) connection).doPause();
+    }
+  }
+
+  /**
    * Removes these limits from a connection that has its own. Call it on the connection's event
    * loop, before the connection becomes active and is counted.
    */

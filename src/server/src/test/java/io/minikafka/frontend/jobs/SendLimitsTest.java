@@ -183,7 +183,7 @@ class SendLimitsTest {
   void completeBodiesWaitWithoutMemory() throws Exception {
     memory.addToFrames(memory.limitBytes());
     List<CompletableFuture<HttpResponse<String>>> waiting = new ArrayList<>();
-    for (int i = 1; i <= 2 * RequestBody.MAX_WAITING; i++) {
+    for (int i = 1; i <= 48; i++) {
       waiting.add(server.send(server.request(PATH).POST(BodyPublishers.ofString(LARGE))));
       Poll.await(() -> memory.waiting() == waiting.size());
     }
@@ -197,24 +197,53 @@ class SendLimitsTest {
   }
 
   @Test
-  void bodiesWaitForAStalledDiskUntilTooManyDo() throws Exception {
+  void bodiesWaitInTheirSocketsForAStalledDisk() throws Exception {
     var resumed = new CompletableFuture<Void>();
     broker.beforeSpoolWrite(resumed::join);
     memory.addToFrames(memory.limitBytes());
-    var responses =
-        Stream.generate(() -> server.request(PATH).POST(BodyPublishers.ofString(LARGE)))
-            .limit(RequestBody.MAX_WAITING + 1)
-            .map(server::send)
-            .toList();
+    List<CompletableFuture<HttpResponse<String>>> responses = new ArrayList<>();
     try {
-      Poll.await(() -> server.responses.contains("send 503"));
-      assertTrue(memory.usedBytes() - memory.limitBytes() <= responses.size() * (64L << 10));
+      for (int i = 0; i < 60; i++) {
+        long before = memory.usedBytes();
+        responses.add(server.send(server.request(PATH).POST(BodyPublishers.ofString(LARGE))));
+        Poll.await(() -> memory.usedBytes() > before + (16 << 10) || !server.responses.isEmpty());
+      }
+      assertEquals(List.of(), server.responses);
+      assertTrue(memory.usedBytes() - memory.limitBytes() <= responses.size() * (128L << 10));
     } finally {
       memory.release(memory.limitBytes());
       resumed.complete(null);
     }
-    List<Integer> statuses = responses.stream().map(one -> one.join().statusCode()).toList();
-    assertEquals(RequestBody.MAX_WAITING, Collections.frequency(statuses, 200), "" + statuses);
+    responses.forEach(response -> assertEquals(200, response.join().statusCode()));
+    for (int offset = 0; offset < responses.size(); offset++) {
+      assertEquals(LARGE, stored(offset));
+    }
+  }
+
+  @Test
+  void aBodyIsRefusedIfPausedOnesHaveUsedUpTheReserve() {
+    memory.addToFrames(3 * memory.limitBytes());
+    assertError(503, "no free memory", server.post(PATH, LARGE));
+    memory.release(3 * memory.limitBytes());
+    assertEquals(200, server.post(PATH, LARGE).statusCode());
+  }
+
+  @Test
+  void theConnectionOfABodyThatTimedOutDuringAPauseIsReadAgain() throws Exception {
+    restart(256, 1000);
+    var resumed = new CompletableFuture<Void>();
+    broker.beforeSpoolWrite(resumed::join);
+    memory.addToFrames(memory.limitBytes());
+    try (Socket socket = server.open(HEAD + "Content-Length: 30001\r\n\r\n" + "j".repeat(30_000))) {
+      assertTrue(response(socket).startsWith("HTTP/1.1 503"));
+      socket
+          .getOutputStream()
+          .write(("j" + HEAD.replace("mails", "other") + "\r\n").getBytes(UTF_8));
+      assertTrue(response(socket).startsWith("HTTP/1.1 404"));
+    } finally {
+      memory.release(memory.limitBytes());
+      resumed.complete(null);
+    }
   }
 
   @ParameterizedTest
@@ -270,7 +299,7 @@ class SendLimitsTest {
     memory.addToFrames(memory.limitBytes());
     List<Reservation> frames =
         Stream.generate(() -> new Reservation(50_000, memory.nextArrival(), () -> {}))
-            .limit(RequestBody.MAX_WAITING)
+            .limit(24)
             .toList();
     frames.forEach(frame -> memory.reserve(frame, false));
     var response = server.send(server.request(PATH).POST(BodyPublishers.ofString("job")));

@@ -50,19 +50,28 @@ class SendIT extends SendContract {
   void aMalformedEscapeIsTheClientsError() throws IOException {
     for (String path : List.of(PATH + "?key=100%", "/v1/topics/100%/records")) {
       try (Socket socket = open(path, "localhost", 0)) {
-        assertResponse(socket, 400, "\r\n\r\n");
+        assertResponse(socket, 400, "{\"message\":\"");
       }
     }
   }
 
-  /** The OpenAPI file lists these without a body. */
   @Test
   void anOversizedHeadIsRefusedBeforeItIsRouted() throws IOException {
     try (Socket socket = open(PATH, "h".repeat(21 << 10), 0)) {
-      assertResponse(socket, 431, "content-length: 0");
+      assertResponse(socket, 431, "{\"message\":\"The headers");
     }
     try (Socket socket = open(PATH + "?key=" + "k".repeat(14 << 10), "localhost", 0)) {
-      assertEquals("HTTP/1.0 414", new String(socket.getInputStream().readNBytes(12), UTF_8));
+      String response = new String(socket.getInputStream().readAllBytes(), UTF_8);
+      assertTrue(response.matches("(?s)HTTP/1.0 414.*application/json.*\\{.*URL.*}"), response);
+    }
+  }
+
+  @Test
+  void aMalformedHeadGetsAMessage() throws IOException {
+    for (String host : List.of("localhost\r\nBad Name: 1", "local host")) {
+      try (Socket socket = open(PATH, host, 0)) {
+        assertResponse(socket, 400, "{\"message\":\"");
+      }
     }
   }
 

@@ -42,6 +42,9 @@ public final class TopicKeys {
   /** A hash that fits so many keys has certainly placed them. */
   private static final int CERTAIN_KEYS = 20;
 
+  /** Limits the search for a tombstone's key to about 16 MiB. */
+  private static final int MAX_SEARCH_READS = 256;
+
   private final Topic topic;
   private final KeySample oldest;
   private final KeySample recent;
@@ -61,12 +64,16 @@ public final class TopicKeys {
   public static TopicKeys sample(Topic topic, boolean mayDownload) {
     var keys = new TopicKeys(topic);
     if (topic.partitions().size() > 1) {
-      keys.read(log -> Math.max(log.snapshot().start(), log.maintenance().remoteEnd()), true);
+      keys.read(TopicKeys::localStart, true);
       if (mayDownload && keys.isEmpty()) {
         keys.read(log -> log.snapshot().start(), false);
       }
     }
     return keys;
+  }
+
+  private static long localStart(Partition log) {
+    return Math.max(log.snapshot().start(), log.maintenance().remoteEnd());
   }
 
   private void read(ToLongFunction<Partition> startOf, boolean bothEnds) {
@@ -148,9 +155,37 @@ public final class TopicKeys {
     return placing(hash(), "choose a partitioner (--partitioner on the command line)");
   }
 
-  /** Places keys with {@link #DEFAULT}, for a front end in which the client has no choice. */
-  public KeyPlacement keepingDefault() {
-    return placing(Result.done(DEFAULT), "delete it with 'minikafka log append --null-value'");
+  /**
+   * Places a tombstone with {@link #DEFAULT}, for a front end in which the client has no choice. If
+   * the sample is against that, the key must be found in its partition. Blocks.
+   */
+  public KeyPlacement keepingDefault(byte[] key) {
+    return checkTombstone(key, DEFAULT) instanceof Result.Done || isInDefaultPartition(key)
+        ? KeyPlacement.always(DEFAULT)
+        : placing(
+            Result.done(DEFAULT),
+            "delete it with 'minikafka log append --null-value' and its writer's --partitioner");
+  }
+
+  /** Searches the local records from the end, in windows that double. */
+  private boolean isInDefaultPartition(byte[] key) {
+    Partition log = topic.partitions().get(DEFAULT.partition(key, topic.partitions().size()));
+    var target = new Target(topic, log);
+    ByteBuffer wanted = ByteBuffer.wrap(key);
+    boolean[] found = {false};
+    RawRecord.Visitor visitor = (_, record) -> !(found[0] |= wanted.equals(record.key()));
+    long start = localStart(log);
+    long end = log.highWatermark();
+    int reads = 0;
+    for (long window = RECENT_OFFSETS; end > start; end -= window, window *= 2) {
+      for (long at = Math.max(start, end - window); at < end; ) {
+        at = RawRecord.scan(target, at, end, visitor, _ -> {});
+        if (found[0] || ++reads == MAX_SEARCH_READS) {
+          return found[0];
+        }
+      }
+    }
+    return false;
   }
 
   private KeyPlacement placing(Result<ClientHash> chosen, String advice) {
@@ -171,7 +206,9 @@ public final class TopicKeys {
             end.fitting().contains(other)
                 && !end.fitting().contains(hash)
                 && end.size() - end.misses(other) >= CERTAIN_KEYS;
-        if ((isCertain || has(key, other)) && !has(key, hash)) {
+        int count = topic.partitions().size();
+        boolean differs = other.partition(key, count) != hash.partition(key, count);
+        if (differs && (isCertain || has(key, other)) && !has(key, hash)) {
           return Result.refused(
               BrokerError.NOT_POSSIBLE,
               "the tombstone may miss its key, because topic '%s' has keys that were placed with %s instead of %s"

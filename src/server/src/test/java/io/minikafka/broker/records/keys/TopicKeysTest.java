@@ -102,8 +102,25 @@ class TopicKeysTest {
     assertTrue(acceptsWithMurmur2("own", true));
   }
 
+  @Test
+  void aKeyBetweenTheSampledEndsIsDeletedIfItsPartitionHasIt() {
+    create(6);
+    write(keys("old", 300), writer("FNV1A"));
+    write(keys("own", 10), writer("MURMUR2"));
+    write(keys("later", 3000), writer("FNV1A"));
+
+    for (String key : keys("own", 10)) {
+      assertTrue(acceptsWithMurmur2(key, true), key);
+    }
+    for (String key : keys("later", 1020).subList(1000, 1020)) {
+      boolean reaches = FNV1A.partition(bytes(key), 6) == MURMUR2.partition(bytes(key), 6);
+      assertEquals(reaches, acceptsWithMurmur2(key, true), key);
+    }
+  }
+
   private boolean acceptsWithMurmur2(String key, boolean isTombstone) {
-    Result<Integer> placed = sample().keepingDefault().partition(topic, bytes(key), isTombstone);
+    Result<Integer> placed =
+        sample().keepingDefault(bytes(key)).partition(topic, bytes(key), isTombstone);
     return placed.equals(Result.done(MURMUR2.partition(bytes(key), 6)));
   }
 
