@@ -123,10 +123,10 @@ final class RegistryCall extends HttpCall<RegistryException> {
     byte[] bytes = body.getBytes();
     dropBody();
     String uri = request().path() + "?" + Objects.requireNonNullElse(request().query(), "");
-    await(api.handle(request().method().name(), uri, bytes, who), part -> send(api, part));
+    await(api.handle(request().method().name(), uri, bytes, who), part -> send(api, who, part));
   }
 
-  private void send(RestApi api, RestResponse part) {
+  private void send(RestApi api, SubjectAccess who, RestResponse part) {
     if (request().method().equals(HttpMethod.HEAD)) {
       response().end();
       return;
@@ -136,15 +136,15 @@ final class RegistryCall extends HttpCall<RegistryException> {
       return;
     }
     if (!response().headWritten()) {
-      if (!shared.longListings.tryAcquire()) {
+      if (!shared.longListings.tryAcquire(who.name())) {
         throw RegistryError.BUSY.exception("Too many long listings are being sent; retry");
       }
-      onEnd(shared.longListings::release);
+      onEnd(() -> shared.longListings.release(who.name()));
       response().setChunked(true);
     }
     response()
         .write(buffer(part))
-        .onSuccess(_ -> step(() -> await(api.next(part), next -> send(api, next))));
+        .onSuccess(_ -> step(() -> await(api.next(part), next -> send(api, who, next))));
   }
 
   /** Also cancels the future if the call ends first. */

@@ -7,13 +7,12 @@ import io.grpc.ServerInterceptor;
 import io.minikafka.broker.HttpUse;
 import io.minikafka.caller.Caller;
 import io.minikafka.frontend.http.BrokerAccess;
+import io.minikafka.frontend.http.FairPermits;
 import io.minikafka.net.http.CallMemory;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.quarkus.grpc.GlobalInterceptor;
 import jakarta.enterprise.context.ApplicationScoped;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -27,15 +26,11 @@ import java.util.Optional;
 @ApplicationScoped
 public class StreamLimit implements ServerInterceptor {
   private final BrokerAccess broker;
-  private final long limit;
-
-  // Guarded by this.
-  private final Map<String, Integer> byClient = new HashMap<>();
-  private int total;
+  private final FairPermits streams;
 
   StreamLimit(BrokerAccess broker, CallMemory memory) {
     this.broker = broker;
-    this.limit = memory.maxStreamingCalls();
+    this.streams = new FairPermits(memory.maxStreamingCalls());
   }
 
   @Override
@@ -58,36 +53,29 @@ public class StreamLimit implements ServerInterceptor {
       Statuses.refuse(call, refusal.get());
       return new ServerCall.Listener<>() {};
     }
-    var _ = HttpExchange.current().over().thenRun(() -> release(client));
+    var _ = HttpExchange.current().over().thenRun(() -> streams.release(client));
     return next.startCall(call, headers);
   }
 
   private synchronized Optional<Refusal> acquire(String client) {
-    int own = byClient.getOrDefault(client, 0);
+    int own = streams.heldBy(client);
     // Each stream can have a connection of its own, so the unauthenticated must not fill those.
     boolean fillsConnections =
         client.equals(Caller.ANONYMOUS)
             && broker.http().filter(use -> own >= use.streamLimit() / 2).isPresent();
-    if (own >= limit - total || fillsConnections) {
+    if (fillsConnections || !streams.tryAcquire(client)) {
       return Optional.of(
           Refusal.of(
               BrokerError.LIMIT_REACHED,
               "too many streams: this client has %d of the %d that are open; close some, or raise %s"
                   .formatted(
                       own,
-                      total,
+                      streams.held(),
                       fillsConnections
                           ? "minikafka.http.max-connections"
                           : "the heap size (-Xmx)")));
     }
-    byClient.put(client, own + 1);
-    total++;
     return Optional.empty();
-  }
-
-  private synchronized void release(String client) {
-    byClient.computeIfPresent(client, (_, own) -> own == 1 ? null : own - 1);
-    total--;
   }
 
   private static Refusal tooMany(HttpUse use) {
