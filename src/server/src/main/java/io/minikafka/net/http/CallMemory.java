@@ -11,8 +11,10 @@ import java.util.Map;
  *
  * <p>Over the limit, the connection that holds the most is closed, so no client can lock out a
  * health probe or an administrator. While unauthenticated connections hold over half of the limit,
- * only they are closed. A well-behaved client gets an error before that, from the lower limits on
- * streaming calls and on the memory of one connection.
+ * only they are closed. While incomplete request bodies hold over a quarter, the connection with
+ * the most of those is closed, because many slow senders each hold less than one busy client. A
+ * well-behaved client gets an error before that, from the lower limits on streaming calls and on
+ * the memory of one connection.
  */
 public final class CallMemory {
   /** The state of one call in Netty, Vert.x and gRPC, without its headers and messages. */
@@ -29,11 +31,13 @@ public final class CallMemory {
   private final Map<HttpConnection, Usage> usage = new LinkedHashMap<>();
   private long usedBytes;
   private long unauthenticatedBytes;
+  private long uploadBytes;
 
   /**
+   * @param uploadBytes the part of {@code bytes} in large request bodies that are still arriving
    * @param singleResponse whether the client is just reading one response, as a scraper does
    */
-  record Usage(long bytes, boolean authenticated, boolean singleResponse) {
+  record Usage(long bytes, long uploadBytes, boolean authenticated, boolean singleResponse) {
     /**
      * The size by which a connection is chosen for closing. It is capped for a single response: a
      * metrics page is large, but its reader is not the cause of the shortage.
@@ -75,15 +79,20 @@ public final class CallMemory {
     if (now.bytes > 0) {
       usage.put(connection, now);
       usedBytes += now.bytes;
+      uploadBytes += now.uploadBytes;
       unauthenticatedBytes += now.authenticated ? 0 : now.bytes;
     }
     List<HttpConnection> evicted = new ArrayList<>();
     while (usedBytes > limitBytes) {
       boolean spareAuthenticated = unauthenticatedBytes > limitBytes / 2;
+      boolean uploadsFirst = uploadBytes > limitBytes / 4;
+      Comparator<Usage> order =
+          Comparator.<Usage>comparingLong(one -> uploadsFirst ? one.uploadBytes : 0)
+              .thenComparingLong(Usage::rank);
       HttpConnection largest =
           usage.entrySet().stream()
               .filter(entry -> !(spareAuthenticated && entry.getValue().authenticated))
-              .max(Comparator.comparingLong(entry -> entry.getValue().rank()))
+              .max(Map.Entry.comparingByValue(order))
               .orElseThrow()
               .getKey();
       release(largest);
@@ -96,6 +105,7 @@ public final class CallMemory {
     Usage old = usage.remove(connection);
     if (old != null) {
       usedBytes -= old.bytes;
+      uploadBytes -= old.uploadBytes;
       unauthenticatedBytes -= old.authenticated ? 0 : old.bytes;
     }
   }

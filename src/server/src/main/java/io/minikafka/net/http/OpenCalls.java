@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +43,7 @@ public final class OpenCalls {
 
   private LongSupplier http1Body = () -> 0;
   private boolean authenticated;
-  private CallMemory.Usage reported = new CallMemory.Usage(0, false, false);
+  private CallMemory.Usage reported = new CallMemory.Usage(0, 0, false, false);
 
   /** A stream's {@code size} property is the supplier that was given to {@link #admit}. */
   private record Codec(
@@ -168,11 +169,23 @@ public final class OpenCalls {
   void report() {
     var now =
         new CallMemory.Usage(
-            channel.isActive() ? heldBytes() : 0, authenticated, isSingleResponse());
+            channel.isActive() ? heldBytes() : 0, uploadBytes(), authenticated, isSingleResponse());
     if (!now.equals(reported)) {
       reported = now;
       memory.update(connection, now).forEach(HttpConnection::evict);
     }
+  }
+
+  /** Leaves out what an ordinary call holds. */
+  private long uploadBytes() {
+    Codec http2 = codec();
+    LongStream incomplete =
+        http2 == null
+            ? LongStream.of(http1Body.getAsLong())
+            : http2.streams().stream()
+                .filter(one -> one.state().remoteSideOpen())
+                .mapToLong(http2::bytes);
+    return incomplete.map(bytes -> Math.max(0, bytes - CallMemory.WAITING_CALL_BYTES)).sum();
   }
 
   private boolean isSingleResponse() {
