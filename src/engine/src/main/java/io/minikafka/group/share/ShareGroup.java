@@ -159,8 +159,7 @@ final class ShareGroup extends Group {
     new StartOffsets(context, this).startAddedPartitions();
     offsets.partitions().forEach(new DeliveryStore(context, this)::restoreLocks);
     // The restart may have ended a Kafka worker's last attempt. Fail its record now, so that it
-    // gets its
-    // dead letter even if no worker returns.
+    // gets its dead letter even if no worker returns.
     if (!table.config(name).deadLetterTopic().isEmpty()) {
       new DeliveryRules(context, this).applyConfig();
     }

@@ -3,6 +3,7 @@ package io.minikafka.group.share;
 import io.minikafka.PartitionId;
 import io.minikafka.group.CommittedOffsets;
 import io.minikafka.group.EventContext;
+import io.minikafka.group.Group;
 import io.minikafka.group.TopicUse;
 import io.minikafka.group.TopicsView.TopicView;
 import io.minikafka.text.Listing;
@@ -69,22 +70,42 @@ final class TopicStart {
   }
 
   /**
-   * Names no other group, because the caller may not be allowed to know them. Does not suggest
-   * {@code share.auto.offset.reset}, which outlives the group and would repeat its jobs later.
+   * Ends with a command that is safe to copy: it repeats no history, and skips no backlog of a
+   * deleted group. Names no other group, because the caller may not be allowed to know them. Does
+   * not suggest {@code share.auto.offset.reset}, which outlives the group and would repeat its jobs
+   * later.
    */
   String choice() {
-    List<String> deletedAt =
-        topic.partitionIds().stream()
-            .flatMap(id -> use().deletedAt(id).map(at -> id.partition() + ":" + at).stream())
-            .toList();
-    String cause =
-        deletedAt.isEmpty()
-            ? "Group '%s' is new to topic '%s', whose jobs may have run in another group. Check the group's name."
-                .formatted(group, topic.name())
-            : "The offsets of group '%s' in topic '%s' were deleted at %s (partition:offset)."
-                .formatted(group, topic.name(), Listing.of(deletedAt, NAMED_OFFSETS));
-    return "%s To run only new jobs: minikafka group reset %s --topic %s --to-latest. Use --to-earliest to run every job, or --to-offset or --to-group to continue elsewhere."
-        // Any other name would need a shell's quotes.
-        .formatted(cause, group.matches("\\w[\\w.:-]*") ? group : "GROUP", topic.name());
+    // Members that work in other topics would block the reset, which leaves their jobs alone.
+    boolean hasMembers = context.table.group(group).filter(Group::isInUse).isPresent();
+    String reset =
+        "minikafka group reset %s%s --topic %s"
+            // Any other name would need a shell's quotes.
+            .formatted(
+                group.matches("\\w[\\w.:-]*") ? group : "GROUP",
+                hasMembers ? " --force" : "",
+                topic.name());
+    List<PartitionId> deleted =
+        topic.partitionIds().stream().filter(id -> use().deletedAt(id).isPresent()).toList();
+    if (deleted.isEmpty()) {
+      return "Group '%s' is new to topic '%s', whose jobs may have run in another group. Check the group's name, or choose its start: --to-earliest runs every job, and this only new ones: %s --to-latest"
+          .formatted(group, topic.name(), reset);
+    }
+    // One partition is enough, because StartOffsets continues the others where they were deleted.
+    List<String> offsets =
+        deleted.stream().map(id -> id.partition() + ":" + deletedAt(id)).toList();
+    PartitionId first = deleted.getFirst();
+    return "The offsets of group '%s' in topic '%s' were deleted at %s (partition:offset). A reset can run every job again or skip the waiting ones. This one continues all partitions at those offsets: %s:%d --to-offset %d"
+        .formatted(
+            group,
+            topic.name(),
+            Listing.of(offsets, NAMED_OFFSETS),
+            reset,
+            first.partition(),
+            deletedAt(first));
+  }
+
+  private long deletedAt(PartitionId partition) {
+    return use().deletedAt(partition).orElseThrow();
   }
 }

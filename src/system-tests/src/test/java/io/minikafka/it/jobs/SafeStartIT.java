@@ -21,6 +21,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
@@ -65,6 +67,40 @@ class SafeStartIT {
     send("mails", "d");
     assertEquals(List.of("d"), work("mailres", "mails"));
     assertEquals(List.of("a", "b", "c", "d"), work("archivers", "mails"));
+  }
+
+  @Test
+  void commandInTheRefusalWorksWhileTheGroupRunsAnotherTopic() throws Exception {
+    send("calls", "a");
+    send("faxes", "old");
+    assertEquals(List.of("a"), work("office", "calls"));
+    assertEquals(List.of("old"), work("printers", "faxes"));
+    send("calls", "running");
+    var running = next("office", "calls").headers().firstValue("Minikafka-Receipt").orElseThrow();
+
+    runCommandIn(refused("office", "faxes"));
+    send("faxes", "new");
+    assertEquals(List.of("new"), work("office", "faxes"));
+    assertEquals(204, post("receipts/%s/accept".formatted(running), "").statusCode());
+  }
+
+  @Test
+  void commandInTheRefusalContinuesADeletedGroupWithItsBacklog() throws Exception {
+    ok("topic create letters --partitions 2");
+    List<String> keys = List.of("a", "b", "c", "d", "e", "f", "g");
+    for (String key : keys) {
+      post("topics/letters/records?key=" + key, "finished");
+    }
+    ok("group reset clerks --topic letters --to-latest --yes");
+    for (String key : keys) {
+      post("topics/letters/records?key=" + key, key);
+    }
+    ok("group delete clerks --yes");
+
+    String error = refused("clerks", "letters");
+    assertTrue(error.matches("(?s).*deleted at 0:[1-6], 1:[1-6] .*"), error);
+    runCommandIn(error);
+    assertEquals(keys, work("clerks", "letters").stream().sorted().toList());
   }
 
   @Test
@@ -201,6 +237,12 @@ class SafeStartIT {
     HttpResponse<String> response = next(group, topic);
     assertEquals(409, response.statusCode(), response::body);
     return response.body();
+  }
+
+  private static void runCommandIn(String error) throws IOException {
+    Matcher command = Pattern.compile("minikafka (group reset [^.\"\\n]+)").matcher(error);
+    assertTrue(command.find(), error);
+    ok(command.group(1) + " --yes");
   }
 
   private static HttpResponse<String> next(String group, String topic) throws Exception {
