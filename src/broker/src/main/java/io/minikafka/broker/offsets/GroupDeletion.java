@@ -150,7 +150,7 @@ public final class GroupDeletion {
         config.kafkaDefaults() ? "skip the waiting jobs" : "continue at the deleted offsets";
     return isQueue
         ? List.of(
-            "Where the group has finished jobs, its HTTP workers get 409 until you run `group reset`. Kafka clients %s."
+            "Where the group has finished jobs, its HTTP workers get 409 until you reset its offsets. Kafka clients %s."
                 .formatted(kafka))
         : List.of();
   }
