@@ -125,6 +125,7 @@ class DeadLetterQueuesTest {
   void lettersReturnOnceAndOnlyToTheirGroup() throws Exception {
     start("group.dead-letter-auto-create", "true", "audit.enabled", "true");
     configure("other");
+    value(alterGroup(Caller.BROKER, "other", Map.of("share.auto.offset.reset", "earliest")));
     produce(IntStream.range(0, 600).mapToObj(i -> "job" + i).toArray(String[]::new));
     work("g", 600, AcknowledgeType.REJECT);
     work("other", 600, AcknowledgeType.REJECT);
