@@ -229,6 +229,27 @@
         </includes>
       </resource>
     </resources>
+    <!-- Listing these among the plugins would make Maven unpack the native code before Quarkus empties its directory. -->
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <artifactId>maven-surefire-plugin</artifactId>
+          <configuration>
+            <systemPropertyVariables>
+              <quarkus-internal-test.serialized-app-model.path>${test.model}</quarkus-internal-test.serialized-app-model.path>
+            </systemPropertyVariables>
+          </configuration>
+        </plugin>
+        <plugin>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <configuration>
+            <systemPropertyVariables>
+              <quarkus-internal-test.serialized-app-model.path>${test.model}</quarkus-internal-test.serialized-app-model.path>
+            </systemPropertyVariables>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
     <plugins>
       <plugin>
         <groupId>io.quarkus</groupId>
@@ -241,22 +262,6 @@
             </goals>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <quarkus-internal-test.serialized-app-model.path>${test.model}</quarkus-internal-test.serialized-app-model.path>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <quarkus-internal-test.serialized-app-model.path>${test.model}</quarkus-internal-test.serialized-app-model.path>
-          </systemPropertyVariables>
-        </configuration>
       </plugin>
       <!-- The native code of the compression libraries and BoringSSL, as native/ARCH/libNAME.so for the launcher. -->
       <plugin>
