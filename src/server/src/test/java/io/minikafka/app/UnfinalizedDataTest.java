@@ -95,7 +95,7 @@ class UnfinalizedDataTest {
       broker.createTopic(JOBS.topic(), 1);
       admin.alterShareGroupOffsets("workers", Map.of(JOBS, 0L)).all().get();
       var preview = broker.controls().deletions().group(Caller.BROKER, "workers", "", true).get();
-      assertTrue(preview.toString().contains("Until `upgrade finalize`"), preview::toString);
+      assertTrue(preview.toString().contains("Until the upgrade is finalized"), preview::toString);
       assertUnfinalized(broker);
     }
   }

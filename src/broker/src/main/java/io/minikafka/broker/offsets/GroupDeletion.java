@@ -144,7 +144,7 @@ public final class GroupDeletion {
     }
     if (topics.formatVersion() < FormatVersion.QUEUES) {
       return List.of(
-          "Until `upgrade finalize`, the broker forgets what a deleted group has finished, so a queue's next worker can run every job again.");
+          "Until the upgrade is finalized, the broker forgets what a deleted group has finished, so a queue's next worker can run every job again.");
     }
     String kafka =
         config.kafkaDefaults() ? "skip the waiting jobs" : "continue at the deleted offsets";
