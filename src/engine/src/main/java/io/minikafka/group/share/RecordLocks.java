@@ -5,6 +5,7 @@ import io.minikafka.group.Deadlines;
 import io.minikafka.group.EventContext;
 import io.minikafka.group.Timed;
 import io.minikafka.group.record.DeliveredRange.Claim;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -90,7 +91,12 @@ final class RecordLocks extends Timed {
   /** The ranges that begin at the offsets from {@code first} to before {@code end}. */
   List<LockedRange> within(PartitionId partition, long first, long end) {
     Held held = byPartition.get(partition);
-    return held == null ? List.of() : List.copyOf(held.byFirst.subMap(first, end).values());
+    List<LockedRange> ranges = new ArrayList<>();
+    if (held != null) {
+      // A copy constructor would walk the view twice, the first time for its size.
+      held.byFirst.subMap(first, end).forEach((_, range) -> ranges.add(range));
+    }
+    return ranges;
   }
 
   List<LockedRange> matching(PartitionId partition, Predicate<Lock> which) {
@@ -106,11 +112,28 @@ final class RecordLocks extends Timed {
   /** Replaces the ranges {@link #within} these offsets. */
   void replace(PartitionId partition, long first, long end, List<LockedRange> ranges) {
     List<LockedRange> old = within(partition, first, end);
-    if (old.equals(ranges)) {
-      return;
+    // Most changes affect one lock among many, so leave the equal ones at both ends alone.
+    int head = commonPrefix(old, ranges);
+    List<LockedRange> removed = old.subList(head, old.size()).reversed();
+    List<LockedRange> added = ranges.subList(head, ranges.size()).reversed();
+    int tail = commonPrefix(removed, added);
+    if (tail < removed.size() || tail < added.size()) {
+      swap(partition, removed.subList(tail, removed.size()), added.subList(tail, added.size()));
     }
+  }
+
+  private static int commonPrefix(List<LockedRange> one, List<LockedRange> other) {
+    int length = 0;
+    while (length < Math.min(one.size(), other.size())
+        && one.get(length).equals(other.get(length))) {
+      length++;
+    }
+    return length;
+  }
+
+  private void swap(PartitionId partition, List<LockedRange> old, List<LockedRange> ranges) {
     Held held = byPartition.computeIfAbsent(partition, _ -> new Held());
-    held.byFirst.subMap(first, end).clear();
+    old.forEach(range -> held.byFirst.remove(range.first));
     for (LockedRange range : ranges) {
       held.byFirst.put(range.first, range);
       earliestDeadlineMs = Math.min(earliestDeadlineMs, range.lock.deadlineMs);

@@ -12,7 +12,9 @@ import io.minikafka.group.share.JobState.Running;
 import io.minikafka.group.share.JobState.Waiting;
 import io.minikafka.group.share.RecordLocks.Lock;
 import io.minikafka.group.share.RecordLocks.LockedRange;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -22,6 +24,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The delivery state of one partition in a share group. Workers finish records in any order, so one
@@ -62,6 +65,9 @@ final class SharePartition {
   /** The states by offset. Each applies from its key up to the next key, or the window's end. */
   private final NavigableMap<Long, JobState> states = new TreeMap<>();
 
+  /** The result of {@link #runs}, until the states change. One fetch reads it many times. */
+  private @Nullable List<Run> cachedRuns;
+
   private final List<DeliveredRange> acquired = new ArrayList<>();
   private final List<OffsetRange> exhausted = new ArrayList<>();
   private final List<DeliveredRange> dropped = new ArrayList<>();
@@ -84,17 +90,30 @@ final class SharePartition {
     this.deliveryLimit = config.shareDeliveryLimit();
     this.maxLocks = config.shareMaxRecordLocks() - lockCount + RecordLocks.count(locks);
     states.put(window.start, Waiting.NEW);
-    for (DeliveredRange range : window.ranges) {
-      states.put(range.first(), JobState.of(range, delay));
-      states.put(range.end(), Waiting.NEW);
+    Deque<LockedRange> unplaced = new ArrayDeque<>(locks);
+    window.ranges.forEach(range -> load(range, unplaced));
+  }
+
+  /**
+   * Adds the next stored range with its locks, and removes those from {@code locks}. A truncation
+   * of the log removes ranges, so a lock outside all ranges is dropped.
+   */
+  private void load(DeliveredRange range, Deque<LockedRange> locks) {
+    JobState stored = JobState.of(range, delay);
+    states.put(range.first(), stored);
+    while (!locks.isEmpty() && locks.getFirst().first() < range.end()) {
+      LockedRange locked = locks.getFirst();
+      if (locked.end() > range.first()) {
+        states.put(
+            Math.max(locked.first(), range.first()), new Running(stored.attempts(), locked.lock()));
+        states.put(Math.min(locked.end(), range.end()), stored);
+      }
+      if (locked.end() > range.end()) {
+        break;
+      }
+      locks.removeFirst();
     }
-    for (LockedRange range : locks) {
-      // A truncation of the log removes delivery counts. Drop the locks on those offsets too.
-      update(
-          range.first(),
-          range.end(),
-          old -> old.attempts() == 0 ? old : new Running(old.attempts(), range.lock()));
-    }
+    states.put(range.end(), Waiting.NEW);
   }
 
   /** Applies all acknowledgements, or returns why this copy must be discarded. */
@@ -128,10 +147,13 @@ final class SharePartition {
 
   /** Releases the matching locks. If the records were never sent, their delivery does not count. */
   void release(Predicate<Lock> which) {
-    states.replaceAll((_, old) ->
-        old instanceof Running running && which.test(running.lock())
-            ? running.loseLock(delay)
-            : old);
+    update(
+        0,
+        window.end,
+        old ->
+            old instanceof Running running && which.test(running.lock())
+                ? running.loseLock(delay)
+                : old);
   }
 
   /** Unlocks the worker's records that the response left out. Their delivery does not count. */
@@ -156,7 +178,9 @@ final class SharePartition {
    * accept.
    */
   void failBelow(long logStart) {
-    update(0, logStart, old -> old instanceof Queued ? old.fail(Failure.DELETED) : old);
+    if (logStart > start()) {
+      update(0, logStart, old -> old instanceof Queued ? old.fail(Failure.DELETED) : old);
+    }
   }
 
   /**
@@ -359,6 +383,13 @@ final class SharePartition {
 
   /** The longest runs, in order. */
   private List<Run> runs() {
+    if (cachedRuns == null) {
+      cachedRuns = findRuns();
+    }
+    return cachedRuns;
+  }
+
+  private List<Run> findRuns() {
     List<Run> runs = new ArrayList<>();
     long first = states.firstKey();
     JobState state = Objects.requireNonNull(states.get(first));
@@ -381,6 +412,7 @@ final class SharePartition {
 
   /** A live view of the states of exactly these offsets, as far as this copy has them. */
   private Map<Long, JobState> slice(long first, long end) {
+    cachedRuns = null;
     long from = Math.min(first, window.end);
     long to = Math.min(end, window.end);
     split(from);
