@@ -95,6 +95,18 @@
         <artifactId>stork-core</artifactId>
         <version>2.7.9</version>
       </dependency>
+      <!-- Its Dev UI could not be obtained either. Live reload works without it. -->
+      <dependency>
+        <groupId>io.quarkus</groupId>
+        <artifactId>quarkus-vertx-http</artifactId>
+        <version>${quarkus.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>io.quarkus</groupId>
+            <artifactId>quarkus-devui</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
       <!-- End of the block. -->
 
       <dependency>
