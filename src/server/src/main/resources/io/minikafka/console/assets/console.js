@@ -134,10 +134,18 @@ const showLocalTimesInCommand = element => replaceTimes(element, TIME_IN_COMMAND
 
 const DATE_TIME = /^(\d{4}-\d\d-\d\d)(?:[T\s]+(\d\d:\d\d(?::\d\d(?:\.\d+)?)?))?\s*(?:([+-]\d\d):?(\d\d))?\s*(Z|UTC)?$/i;
 
+/** Whether the local clocks never show this time, as when daylight saving time begins. */
+function isSkippedTime(text) {
+  const [, date, clock, hours, , utc] = text.match(DATE_TIME) ?? [];
+  const local = new Date(`${date}T${clock}`);
+  return !hours && !utc && !isNaN(local) && !localTime(local).startsWith(`${date} ${clock.slice(0, 5)}`);
+}
+
 /** Returns RFC 3339 for a date or a Unix time. The broker reads a duration and refuses the rest. */
 function completeTime(text) {
   const [, unixSeconds, unixMs] = text.match(/^(\d{10})(?:(\d{3})(?:\s*ms)?)?$/) ?? [];
   if (unixSeconds) return localTime(new Date(Number(unixSeconds + (unixMs ?? '000'))));
+  if (isSkippedTime(text)) return text;
   const [, date, clock = '00:00', hours, minutes, utc] = text.match(DATE_TIME) ?? [];
   const local = new Date(`${date}T${clock}`);
   if (isNaN(local)) return text.replace(/\s+ago$/, '');
@@ -153,7 +161,8 @@ function timeOf(input) {
 function explainTime(input) {
   const time = timeOf(input);
   const foreign = time && zoneOf(localTime(time)) !== zoneOf(completeTime(input.value.trim()));
-  input.closest('.field').querySelector('[data-local-time]').textContent = foreign ? 'Local time: ' + localTime(time) : '';
+  input.closest('.field').querySelector('[data-local-time]').textContent = foreign ? 'Local time: ' + localTime(time)
+    : isSkippedTime(input.value.trim()) ? 'This time does not exist in your time zone.' : '';
 }
 
 function pickTime(button) {
@@ -337,11 +346,18 @@ async function refresh() {
         const fresh = page.getElementById(part.id);
         if (fresh && !isInUse(part)) replace(part, fresh);
       }
+      all(document, 'form[data-version]').forEach(form => reloadIfChanged(form, page.getElementById(form.id)));
     }
   } catch {
     showProblem('The broker cannot be reached, so this page is out of date. Retrying.', stale);
   }
   setTimeout(refresh, REFRESH_MS);
+}
+
+/** Reading a streamed list is costly, so it is repeated only if the page names a newer version than the list. */
+function reloadIfChanged(form, fresh) {
+  const shown = form.elements.version?.value;
+  if (shown !== undefined && shown !== fresh?.dataset.version && !form.hasAttribute('aria-busy') && !isInUse(form)) stream(form);
 }
 
 function replace(part, fresh) {
