@@ -238,11 +238,8 @@ final class CompareWithKafka implements Callable<Integer> {
     }
     List<String> command = new ArrayList<>();
     if (broker == Broker.LIMITED) {
-      cgroup = Optional.of(new MemoryCgroup(256 << 20));
-      command.addAll(cgroup.get().prefix());
-      // An inherited -XX:MaxRAM would size this broker for more than its cgroup allows.
-      String inherited = System.getenv().getOrDefault("JAVA_OPTS", "");
-      command.addAll(List.of("env", "JAVA_OPTS=" + inherited + " -XX:MaxRAM=256m"));
+      cgroup = Optional.of(new MemoryCgroup(TrialBroker.SMALL_POD_BYTES));
+      command.addAll(TrialBroker.limitedTo(cgroup.get()));
     }
     Path launcher = broker == Broker.BASELINE ? baseline.orElseThrow() : program;
     command.add(launcher.toAbsolutePath().toString());

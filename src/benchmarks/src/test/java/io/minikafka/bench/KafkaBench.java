@@ -21,6 +21,7 @@ import picocli.CommandLine.Command;
       SlowBuckets.class,
       NetworkFaults.class,
       BackPressure.class,
+      CompareJobs.class,
       HttpJobs.class,
       BusyQueues.class,
       CommandCosts.class

@@ -6,6 +6,7 @@ import io.minikafka.bucket.S3Server;
 import io.minikafka.client.ServerAddress;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
+import io.minikafka.it.smallpod.MemoryCgroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,11 +18,13 @@ import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** A temporary broker in one of three setups, with clients that are configured for it. */
+/** A temporary broker in one of several setups, with clients that are configured for it. */
 @NullMarked
 final class TrialBroker implements AutoCloseable {
   /** The ACLs allow topics and groups with this prefix, and their dead-letter topics. */
   static final String PREFIX = "bench-";
+
+  static final long SMALL_POD_BYTES = 256 << 20;
 
   /** A real bucket has processors of its own. */
   private static final int GARAGE_NICENESS = 19;
@@ -31,13 +34,16 @@ final class TrialBroker implements AutoCloseable {
     /** TLS, and a user with a password who is limited by ACLs. */
     SECURED,
     /** Garage, to which sealed segments move. */
-    BUCKET
+    BUCKET,
+    /** In a cgroup of 256 MiB, which needs root. */
+    LIMITED
   }
 
   private final Path program;
   private final Path directory;
   private final Optional<Security> security;
   private @Nullable GarageProcess garage;
+  private @Nullable MemoryCgroup cgroup;
   private @Nullable OwnBroker broker;
 
   private TrialBroker(Path program, Path directory, Optional<Security> security) {
@@ -73,6 +79,10 @@ final class TrialBroker implements AutoCloseable {
       words.addAll(S3Server.env(garage.environment()));
       flags.addAll(List.of("--bucket", S3Server.url("bench")));
     }
+    if (setup == Setup.LIMITED) {
+      cgroup = new MemoryCgroup(SMALL_POD_BYTES);
+      words.addAll(limitedTo(cgroup));
+    }
     words.add(program.toString());
     var command = new OwnBroker.Command(words, flags, Optional.empty());
     broker = OwnBroker.start(command, directory, log, certificate().map(Certificate::trust));
@@ -80,6 +90,15 @@ final class TrialBroker implements AutoCloseable {
       Files.writeString(file("access.yaml"), security.get().accessFile(PREFIX));
       superuser().run("apply -f access.yaml");
     }
+  }
+
+  /** The words before the launcher that put it into a cgroup of {@link #SMALL_POD_BYTES}. */
+  static List<String> limitedTo(MemoryCgroup cgroup) {
+    List<String> words = new ArrayList<>(cgroup.prefix());
+    // An inherited -XX:MaxRAM would size this broker for more than its cgroup allows.
+    String inherited = System.getenv().getOrDefault("JAVA_OPTS", "");
+    words.addAll(List.of("env", "JAVA_OPTS=" + inherited + " -XX:MaxRAM=" + SMALL_POD_BYTES));
+    return words;
   }
 
   private OwnBroker broker() {
@@ -170,6 +189,9 @@ final class TrialBroker implements AutoCloseable {
     }
     if (garage != null) {
       garage.close();
+    }
+    if (cgroup != null) {
+      cgroup.close();
     }
     Disk.deleteTree(new LocalDisk(), directory);
   }
