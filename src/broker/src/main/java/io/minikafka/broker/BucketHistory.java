@@ -20,7 +20,7 @@ public interface BucketHistory {
 
   /**
    * @param remaining the places that may still hold deleted records, and what to do about each
-   * @param deletions how many topics were deleted since the broker started
+   * @param deletions how many requests have deleted topics or records since the broker started
    */
   record Erased(Status before, List<String> remaining, long deletions) {}
 

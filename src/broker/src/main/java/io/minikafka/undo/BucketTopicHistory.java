@@ -95,6 +95,7 @@ public final class BucketTopicHistory implements TopicHistory {
         new Captures(
             backup::capture,
             () -> !backup.status().error().isEmpty(),
+            engine.topics::countRecordDeletion,
             uncaptured,
             deleted,
             engine.timers,

@@ -41,6 +41,7 @@ final class Captures {
 
   private final Supplier<CompletableFuture<?>> capture;
   private final BooleanSupplier isFailing;
+  private final Runnable countRecordDeletion;
   private final UncapturedDeletions uncaptured;
   private final DeletedTopics deleted;
   private final Timers timers;
@@ -55,12 +56,14 @@ final class Captures {
   Captures(
       Supplier<CompletableFuture<?>> capture,
       BooleanSupplier isFailing,
+      Runnable countRecordDeletion,
       UncapturedDeletions uncaptured,
       DeletedTopics deleted,
       Timers timers,
       Executor worker) {
     this.capture = capture;
     this.isFailing = isFailing;
+    this.countRecordDeletion = countRecordDeletion;
     this.uncaptured = uncaptured;
     this.deleted = deleted;
     this.timers = timers;
@@ -139,21 +142,24 @@ final class Captures {
                     .isLowerThan(Retention.of(topic.settings().store())))
             .map(Topic::name)
             .toList();
-    return affected.isEmpty()
-        ? CompletableFuture.completedFuture(null)
-        : attempt()
-            .thenAccept(failure ->
-                failure.ifPresent(why ->
-                    warn(
-                        "the retention of %s was lowered".formatted(Listing.of(affected, 5)),
-                        why,
-                        warnings)));
+    if (affected.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    countRecordDeletion.run();
+    return attempt()
+        .thenAccept(failure ->
+            failure.ifPresent(why ->
+                warn(
+                    "the retention of %s was lowered".formatted(Listing.of(affected, 5)),
+                    why,
+                    warnings)));
   }
 
   CompletableFuture<Void> beforeRecordDeletion(Topic topic, Consumer<String> warnings) {
     if (LogSummary.isPurgedByStreams(topic.name())) {
       return CompletableFuture.completedFuture(null);
     }
+    countRecordDeletion.run();
     String change = "records of topic '%s' were deleted".formatted(topic.name());
     var mine = new Recent(topic.endOffsets(), new CompletableFuture<>());
     Recent earlier = recent.putIfAbsent(topic.id(), mine);

@@ -111,7 +111,7 @@ record PointChoice(Topics topics) {
             .formatted(request.target(), nameForReplaced(request.target())));
   }
 
-  boolean needsConsent(Topic live, SavedTopic point) {
+  private boolean needsConsent(Topic live, SavedTopic point) {
     return !isDeleted(point) || !live.name().equals(point.name()) || TopicIds.isRestored(live.id());
   }
 

@@ -175,6 +175,10 @@ final class TopicRestore {
           live.filter(topic -> topic.endOffsets() > 0)
               .map(topic -> choice.nameForReplaced(topic.name()))
               .orElse("");
+      if (live.isPresent() && aside.isEmpty()) {
+        notes.addFirst(
+            "the empty topic that has this name would be deleted, or renamed if records arrive first");
+      }
       notes.addAll(lossAdvice(point, live));
       return new Outcome(
           draft,
@@ -249,9 +253,8 @@ final class TopicRestore {
     }
   }
 
-  /** Leaves out a deleted topic's successor, which a client may create at any moment. */
   private String digest(SavedTopic point, Optional<Topic> live) {
-    Optional<UUID> replaced = live.filter(one -> choice.needsConsent(one, point)).map(Topic::id);
+    Optional<UUID> replaced = live.map(Topic::id);
     String plan =
         List.of(point.id(), point.timeMs(), replaced, new TreeSet<>(knownLosses)).toString();
     return UUID.nameUUIDFromBytes(plan.getBytes(UTF_8)).toString();

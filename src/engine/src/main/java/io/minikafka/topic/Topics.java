@@ -153,9 +153,14 @@ public final class Topics {
   /** The progress of {@link #start}, in partitions. */
   public record Progress(int opened, int total) {}
 
-  /** How many topics were deleted since the start. */
+  /** Counts the deleted topics since the start, and the calls of {@link #countRecordDeletion}. */
   public long deletions() {
     return deletedCount.get();
+  }
+
+  /** Call before a request deletes records, or lowers their retention. */
+  public void countRecordDeletion() {
+    deletedCount.incrementAndGet();
   }
 
   public Progress progress() {

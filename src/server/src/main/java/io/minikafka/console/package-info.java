@@ -7,7 +7,8 @@
  * would refuse.
  *
  * <p>A confirmation does what its dialog showed, or is refused: the dialog carries a precondition
- * or the whole call ({@code Dialog.previewed}), and {@code Submissions} ignores a repeat.
+ * or the whole call ({@code Dialog.previewed}), and {@code Submissions} ignores a repeat. After a
+ * stale preview, {@code Dialog.shownAgain} offers only a new one.
  *
  * <p>Each request runs on a virtual thread, which must never be interrupted: service methods run on
  * it too. Only {@link io.minikafka.console.ConsoleRoutes} is loaded before the first request.

@@ -26,8 +26,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.UUID;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,6 +86,32 @@ class ErasureTest extends UndoRig {
     OptionalLong current = previewErasure();
     produce("other", "b", 1);
     RefusedException.orThrow(history.erase(Caller.BROKER, current, false).join());
+  }
+
+  @Test
+  void aConfirmedErasureSparesRecordsThatWereDeletedAfterItsPreview() throws Exception {
+    var history = administration().history();
+    produce("t", "a", 3);
+    OptionalLong outdated = previewErasure();
+    admin.deleteRecords(Map.of(T0, RecordsToDelete.beforeOffset(2))).all().get();
+    var refused = history.erase(Caller.BROKER, outdated, false).join();
+    assertTrue(refused.toString().contains("since the preview"), refused::toString);
+
+    outdated = previewErasure();
+    setRetention("60000");
+    refused = history.erase(Caller.BROKER, outdated, false).join();
+    assertTrue(refused.toString().contains("since the preview"), refused::toString);
+
+    OptionalLong current = previewErasure();
+    setRetention("120000");
+    admin.deleteRecords(Map.of(T0, RecordsToDelete.beforeOffset(2))).all().get();
+    RefusedException.orThrow(history.erase(Caller.BROKER, current, false).join());
+  }
+
+  private void setRetention(String ms) throws Exception {
+    var change = new AlterConfigOp(new ConfigEntry("retention.ms", ms), AlterConfigOp.OpType.SET);
+    var topic = new ConfigResource(ConfigResource.Type.TOPIC, "t");
+    admin.incrementalAlterConfigs(Map.of(topic, List.of(change))).all().get();
   }
 
   private OptionalLong previewErasure() throws IOException {

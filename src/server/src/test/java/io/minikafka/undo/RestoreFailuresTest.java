@@ -140,9 +140,22 @@ class RestoreFailuresTest extends UndoRig {
     bucket.objects().keySet().removeIf(key -> key.startsWith("data/"));
     assertRefused(outdated, BrokerError.STATE_MOVED, "since the preview");
 
-    Request current = previewed(ACCEPTING_LOSS);
+    assertEquals(1, restore(previewed(ACCEPTING_LOSS)).losses().size());
+  }
+
+  @Test
+  void aConfirmedRestoreSparesATopicThatWasCreatedAfterItsPreview() throws Exception {
+    List<String> values = produce("t", "a", 3);
+    delete("t");
+    Request outdated = previewed(UNDELETE);
     broker.createTopic("t", 1);
-    assertEquals(1, restore(current).losses().size());
+    assertRefused(outdated, BrokerError.STATE_MOVED, "since the preview");
+
+    Request current = previewed(UNDELETE);
+    List<String> newer = produce("t", "b", 1);
+    restore(current);
+    assertEquals(values, read("t"));
+    assertEquals(newer, read("t-replaced"));
   }
 
   @Test

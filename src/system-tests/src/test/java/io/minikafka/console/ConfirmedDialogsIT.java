@@ -39,8 +39,11 @@ import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -118,6 +121,75 @@ class ConfirmedDialogsIT {
 
     assertEquals(one.expected, one.state.get());
     browser.sees(one.outcome).assertNoErrors();
+  }
+
+  @Test
+  void aSecondPressDoesNotAbortTheNextTransaction() throws Exception {
+    create("payments", 1);
+    var settings = new HashMap<>(client("payments", "transactional.id", "payer"));
+    settings.remove("group.id");
+    try (var producer =
+        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+      producer.initTransactions();
+      beginTransaction(producer);
+      browser.open("/ui/transactions").pressIn("payer", "Abort").sees("It has been open");
+      producer.commitTransaction();
+      beginTransaction(producer);
+
+      confirmStale("Abort transaction", "stale-abort");
+      browser.sees("has begun another transaction");
+      producer.commitTransaction();
+
+      beginTransaction(producer);
+      browser.press("Review again").sees("It has been open").press("Abort transaction");
+      browser.sees("Aborted the transaction of payer.").assertNoErrors();
+    }
+  }
+
+  private static void beginTransaction(KafkaProducer<String, String> producer) throws Exception {
+    producer.beginTransaction();
+    producer.send(new ProducerRecord<>("payments", "paid")).get();
+  }
+
+  @Test
+  void aNewPreviewShowsTheGroupsThatAColleagueHasSet() throws Exception {
+    visitor.change("/ui/users/create", "name", "lee", "password", "secret", "repeated", "secret");
+    browser.open("/ui/users").pressIn("lee", "Set groups").fill("groups", "x".repeat(300));
+    browser.press("Set groups").await("an error", () -> browser.count("dialog .bad") == 1);
+    browser.fill("groups", "billing");
+    visitor.change("/ui/users/groups?user=lee", "groups", "support");
+
+    confirmStale("Set groups", "stale-groups");
+    assertEquals("billing", value("groups"));
+
+    browser.press("Review again").sees("Set the groups of lee");
+    assertEquals("support", value("groups"));
+    browser.fill("groups", "support, billing").press("Set groups").sees("Changed the groups");
+  }
+
+  @Test
+  void backDoesNotRenewThePreconditionOfAForm() throws Exception {
+    create("back", 1);
+    register("back-key", "\"long\"");
+    recordPage("back").press("Edit and send").fill("value", "new").press("Produce");
+    browser.sees("Produce anyway");
+    recreate("back");
+
+    browser.press("Back").await("a response", () -> browser.count("dialog #field-value") == 1);
+
+    assertEquals(0, browser.count("dialog .end button"));
+    assertEquals("new", value("value"));
+  }
+
+  private static void confirmStale(String button, String screenshot) throws Exception {
+    browser.script("document.querySelector('dialog form').dataset.old = ''");
+    browser.press(button).await("a response", () -> browser.count("form[data-old]") == 0);
+    browser.screenshotWithPhone(screenshot);
+    assertEquals(0, browser.count("dialog .end button"), "it can be confirmed again");
+  }
+
+  private static Object value(String field) {
+    return browser.script("return document.querySelector('#field-%s').value".formatted(field));
   }
 
   @Test

@@ -5,37 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
-import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
-import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
-import io.minikafka.admin.v1.AclServiceCreateRequest;
-import io.minikafka.admin.v1.AclServiceGrpc;
-import io.minikafka.admin.v1.GroupServiceApplyOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceGrpc;
-import io.minikafka.admin.v1.GroupServicePlanOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceUpdateConfigRequest;
-import io.minikafka.admin.v1.LogServiceAppendRequest;
-import io.minikafka.admin.v1.LogServiceGrpc;
-import io.minikafka.admin.v1.TopicServiceCreateRequest;
 import io.minikafka.admin.v1.TopicServiceDeleteRecordsRequest;
-import io.minikafka.admin.v1.TopicServiceDeleteRequest;
 import io.minikafka.admin.v1.TopicServiceGrpc;
-import io.minikafka.admin.v1.UserServiceCreateRequest;
-import io.minikafka.admin.v1.UserServiceGrpc;
-import io.minikafka.bucket.BucketProxy;
-import io.minikafka.bucket.Garage;
-import io.minikafka.bucket.S3Server;
-import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.suite.Poll;
-import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,11 +20,9 @@ import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -56,17 +30,10 @@ import org.openqa.selenium.Keys;
 
 /** Each screen says only what is true, and a failure stays visible and looks like one. */
 @Timeout(180)
-class TruthfulConsoleIT {
+class TruthfulConsoleIT extends SecuredConsole {
   private static final String WARNING = "#notice.warning";
   private static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
   private static final StringDeserializer TEXT = new StringDeserializer();
-
-  @TempDir static Path dir;
-  private static Garage garage;
-  private static BucketProxy bucket;
-  private static BrokerProcess broker;
-  private static ManagedChannel admin;
-  private static Browser browser;
 
   /** After the steps, the first match of the selector shows these texts. */
   record Case(String name, Executable steps, String selector, List<String> texts) {
@@ -81,46 +48,11 @@ class TruthfulConsoleIT {
   }
 
   @BeforeAll
-  static void start() throws Exception {
-    garage = Garage.start(dir.resolve("garage"));
-    bucket = new BucketProxy(garage);
-    broker =
-        BrokerProcess.startBy(
-            S3Server.env(bucket.environment()),
-            dir.resolve("data"),
-            "--bucket=" + S3Server.url("console"),
-            "-Dminikafka.security.enabled=true",
-            "-Dminikafka.security.admin-password-file="
-                + Files.writeString(dir.resolve("password"), "p"));
-    var login = new Metadata();
-    login.put(
-        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
-        "Basic " + Base64.getEncoder().encodeToString("admin:p".getBytes(UTF_8)));
-    admin =
-        ManagedChannelBuilder.forAddress("127.0.0.1", broker.httpPort())
-            .usePlaintext()
-            .intercept(MetadataUtils.newAttachHeadersInterceptor(login))
-            .build();
+  static void createResources() {
     createTopic("orders");
     append("orders", 100);
     append("orders", 18);
     createUser("alice");
-    browser = new Browser(dir, broker.httpPort());
-    browser.open("/ui/").fill("user", "admin").fill("password", "p").press("Log in");
-    browser.sees("Log out");
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    if (admin != null) {
-      admin.shutdownNow();
-    }
-    try (var _ = garage;
-        var _ = bucket;
-        var _ = broker;
-        var _ = browser) {
-      // Closes those that have started, in reverse order.
-    }
   }
 
   @ParameterizedTest
@@ -535,83 +467,5 @@ class TruthfulConsoleIT {
   private static void awaitRefresh() {
     browser.script("document.querySelector('#badges').dataset.old = ''");
     browser.await("a refresh", () -> browser.count("#badges[data-old]") == 0);
-  }
-
-  /** Opens the topic's recovery points once the newest has this state. A deletion takes a point. */
-  private static void awaitRecoveryPoint(String topic, String state) {
-    createTopic("scratch");
-    append("scratch", 1);
-    var _ =
-        TopicServiceGrpc.newBlockingStub(admin)
-            .delete(TopicServiceDeleteRequest.newBuilder().setName("scratch").build());
-    browser.await(
-        "a recovery point",
-        () -> browser.open("/ui/topics/~points?topic=" + topic).text("tbody tr").contains(state));
-  }
-
-  private static void corruptTheSecondBatch(String topic) throws IOException {
-    String id = createTopic(topic);
-    for (int batch = 0; batch < 3; batch++) {
-      append(topic, 5);
-    }
-    Path segment = dir.resolve("data", id, "0", "%020d.log".formatted(0));
-    try (var file = new RandomAccessFile(segment.toFile(), "rw")) {
-      file.seek(file.length() / 2);
-      file.writeLong(-1);
-    }
-    browser.open("/ui/verify").fill("topic", topic).keys(Keys.ENTER).sees("found 1 problem");
-  }
-
-  /**
-   * Returns the topic's ID.
-   *
-   * @param configs names and values in turn
-   */
-  private static String createTopic(String name, String... configs) {
-    var request = TopicServiceCreateRequest.newBuilder().setName(name).setPartitionCount(1);
-    for (int i = 0; i < configs.length; i += 2) {
-      request.putSettings(configs[i], configs[i + 1]);
-    }
-    return TopicServiceGrpc.newBlockingStub(admin).create(request.build()).getTopic().getId();
-  }
-
-  private static void append(String topic, int count) {
-    append(topic, count, 200);
-  }
-
-  private static void append(String topic, int count, int bytes) {
-    var request = LogServiceAppendRequest.newBuilder().setTopic(topic).setPartition(0);
-    for (int i = 0; i < count; i++) {
-      request.addRecordsBuilder().setValue(ByteString.copyFromUtf8("x".repeat(bytes)));
-    }
-    var _ = LogServiceGrpc.newBlockingStub(admin).append(request.build());
-  }
-
-  /** Commits offset 0. */
-  private static void commit(String group, String topic) {
-    var groups = GroupServiceGrpc.newBlockingStub(admin);
-    var plan = GroupServicePlanOffsetResetRequest.newBuilder().setGroup(group).setOffset(0);
-    plan.addPartitionsBuilder().setTopic(topic);
-    String token = groups.planOffsetReset(plan.build()).getToken();
-    var _ =
-        groups.applyOffsetReset(
-            GroupServiceApplyOffsetResetRequest.newBuilder().setToken(token).build());
-  }
-
-  private static void createUser(String name, String... groups) {
-    var user = UserServiceCreateRequest.newBuilder().setName(name).setPassword("p");
-    var _ =
-        UserServiceGrpc.newBlockingStub(admin).create(user.addAllGroups(List.of(groups)).build());
-  }
-
-  private static void allow(String principal, String operation, String topic) {
-    var create = AclServiceCreateRequest.newBuilder();
-    create
-        .addAclsBuilder()
-        .setPrincipal(principal)
-        .setOperation(operation)
-        .setResourceType("TOPIC")
-        .setResourceName(topic);
-    var _ = AclServiceGrpc.newBlockingStub(admin).create(create.build());
   }
 }

@@ -122,9 +122,15 @@ public record TransactionAdministration(
                 .thenCompose(result ->
                     result.compose(found -> {
                       Transaction current = found.transaction();
-                      if (current.state() != TransactionState.ONGOING
-                          || startedMs.orElse(current.startedMs()) != current.startedMs()) {
+                      if (current.state() != TransactionState.ONGOING) {
                         return CompletableFuture.completedFuture(notOngoing(id));
+                      }
+                      if (startedMs.orElse(current.startedMs()) != current.startedMs()) {
+                        String what = "'%s' has begun another transaction".formatted(Echo.of(id));
+                        return Result.refusedFuture(
+                            Refusal.of(
+                                BrokerError.TRANSACTION_NOT_ONGOING,
+                                Refusal.sincePreview(what).message()));
                       }
                       return validateOnly
                           ? CompletableFuture.completedFuture(result)

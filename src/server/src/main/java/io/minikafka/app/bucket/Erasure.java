@@ -30,6 +30,9 @@ import java.util.concurrent.CompletionException;
  */
 final class Erasure {
   private static final int MAX_NAMED_PARTITIONS = 20;
+  private static final Refusal STALE =
+      Refusal.sincePreview(
+          "a topic or records were deleted, retention was lowered or the broker restarted");
 
   private final BucketBackup backup;
   private final PartMonitor parts;
@@ -69,11 +72,14 @@ final class Erasure {
                         .orElse(corrupt.get().topicId().toString()),
                     corrupt.get().partition()));
       }
-      // Checked after step 1, which can take long.
-      if (expectedDeletions.isPresent() && expectedDeletions.getAsLong() != topics.deletions()) {
-        return Result.refused(Refusal.sincePreview("a topic was deleted or the broker restarted"));
+      // Steps 1 and 2 can take long, so the precondition is checked after each.
+      if (isStale(expectedDeletions)) {
+        return Result.refused(STALE);
       }
       List<String> remaining = describe(directory.rewriteFirstSegments());
+      if (isStale(expectedDeletions)) {
+        return Result.refused(STALE);
+      }
       backup.eraseHistory().join();
       onPointsDropped.run();
       directory.eraseCopies();
@@ -87,6 +93,10 @@ final class Erasure {
           "copies of deleted records remain: %s; fix that and repeat the command"
               .formatted(e.getMessage()));
     }
+  }
+
+  private boolean isStale(OptionalLong expectedDeletions) {
+    return expectedDeletions.stream().anyMatch(expected -> expected != topics.deletions());
   }
 
   private List<String> describe(Map<PartitionId, String> failures) {

@@ -35,7 +35,8 @@ public final class Routes {
 
   /**
    * Adds a change: a GET shows its dialog, which posts to {@code submit}. That may first return a
-   * {@link Dialog#review}. If it fails, the dialog appears again with the input and the error.
+   * {@link Dialog#review}. If it fails, the dialog appears again with the input and the error,
+   * unless it is stale; see {@link Dialog#shownAgain}.
    */
   public Routes action(
       String path, Function<Request, Dialog> dialog, Function<Request, Response> submit) {
@@ -47,7 +48,7 @@ public final class Routes {
   private static Response submit(
       Request request, Function<Request, Dialog> dialog, Function<Request, Response> submit) {
     if (request.field(Dialog.STEP).equals(Dialog.EDIT)) {
-      return dialog.apply(request).refill(request.form());
+      return dialog.apply(request).shownAgain(request.url(), request.form());
     }
     try {
       return submit.apply(request);
@@ -56,7 +57,10 @@ public final class Routes {
         // The dialog would invite a repeat of a change that may still happen.
         throw e;
       }
-      return dialog.apply(request).refill(request.form()).error(Problem.of(e).message());
+      return dialog
+          .apply(request)
+          .shownAgain(request.url(), request.form())
+          .error(Problem.of(e).message());
     }
   }
 

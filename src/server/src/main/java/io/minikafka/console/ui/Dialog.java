@@ -114,6 +114,10 @@ public final class Dialog implements Response {
     return this;
   }
 
+  /**
+   * Adds a hidden field. In the first dialog of an action, it must be a precondition, whose value
+   * changes only with the state that the dialog shows; see {@link #shownAgain}.
+   */
   public Dialog carry(String name, String value) {
     carried.put(name, value);
     return this;
@@ -127,14 +131,38 @@ public final class Dialog implements Response {
     return carry(PREVIEWED, Base64.getUrlEncoder().encodeToString(call.toByteArray()));
   }
 
-  /** Restores what the visitor had entered. */
-  public Dialog refill(Map<String, String> values) {
-    for (Block block : blocks) {
-      if (block instanceof Field field) {
-        field.filledWith(values.getOrDefault(field.name(), ""));
+  /**
+   * Returns what to show after an error or Back. That is this dialog with the visitor's input,
+   * unless its preconditions differ from the posted ones. A second press would then confirm a state
+   * that the visitor has not reviewed, so the result has no button, only a link to a new preview.
+   */
+  public Dialog shownAgain(Url url, Map<String, String> posted) {
+    List<Field> fields =
+        blocks.stream().filter(Field.class::isInstance).map(Field.class::cast).toList();
+    if (carried.entrySet().stream()
+        .filter(one -> !one.getKey().equals(SUBMISSION) && posted.containsKey(one.getKey()))
+        .allMatch(one -> one.getValue().equals(posted.get(one.getKey())))) {
+      fields.forEach(field -> field.filledWith(posted.getOrDefault(field.name(), "")));
+      return this;
+    }
+    var stale =
+        new Dialog("The preview is out of date", origin)
+            .add(new Alert(Tone.WARNING, "What it showed has changed.", reviewAgain(url)));
+    for (Field field : fields) {
+      String typed = posted.getOrDefault(field.name(), "");
+      if (field.type().startsWith("text") && !typed.isBlank() && !typed.equals(field.value())) {
+        stale.add(
+            Field.lines(field.name(), field.label())
+                .filledWith(typed)
+                .explained("Your input was not applied. Copy it if you still need it."));
       }
     }
-    return this;
+    return stale;
+  }
+
+  /** Opens an action's first dialog with the current state. */
+  public static Link reviewAgain(Url action) {
+    return Link.action("Review again", action);
   }
 
   public Dialog error(String message) {

@@ -37,6 +37,7 @@ import java.util.List;
 public final class RestoreViews {
   static final Url POINTS = Url.of("topics/~points");
   private static final Url TOPICS = Url.of("topics");
+  private static final Url RESTORE = Url.of("topics/~restore");
   private static final String DIGEST = "plan-digest";
 
   private RestoreViews() {}
@@ -100,7 +101,7 @@ public final class RestoreViews {
     String name = point.getTopic().getName();
     return Link.action(
         "Restore",
-        Url.of("topics/~restore")
+        RESTORE
             .with("topic", name)
             .with("at", Formats.instant(point.getTime()))
             .with("as", point.getDeleted() ? name : name + "-old"));
@@ -110,7 +111,10 @@ public final class RestoreViews {
     return new Dialog("Restore " + request.query("topic"), POINTS)
         .add(Facts.list("").add("As of", Cell.time(pointTime(request))))
         .add(Field.text("name", "Restore as").mandatory().filledWith(request.query("as")))
-        .add(Field.checkbox("replace", "Replace").explained("Renames a topic that has this name."))
+        .add(
+            Field.checkbox("replace", "Replace")
+                .explained(
+                    "Renames a topic that has this name. Not needed if clients created it after the deletion."))
         .add(
             Field.checkbox("accept-loss", "Accept loss")
                 .explained("Restores what is left if data is missing."))
@@ -180,7 +184,11 @@ public final class RestoreViews {
                   message.hasResult() ? results(request, message.getResult()) : List.of()));
         }
       } catch (StatusRuntimeException e) {
-        page.send(new Progress(true, "", 0, List.of(new Alert(Tone.BAD, Problem.of(e).message()))));
+        Link again =
+            Dialog.reviewAgain(
+                new Url(RESTORE.path(), request.url().query()).with("as", restore.getNewName()));
+        var failure = new Alert(Tone.BAD, Problem.of(e).message(), again);
+        page.send(new Progress(true, "", 0, List.of(failure)));
       }
     });
   }
