@@ -1,6 +1,7 @@
 package io.minikafka.group;
 
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.minikafka.PartitionId;
 import io.minikafka.coordinator.GroupProtocols;
@@ -213,12 +214,12 @@ final class ShareDriver {
 
   /** Returns false if the receipt is stale. */
   boolean settle(long offset, UUID token, Acknowledgement.Action action) {
-    GroupResult result =
-        send(new ShareRequest.Settle(PARTITION, offset, token, action)).resultNow();
-    if (!result.equals(ShareRequest.Settle.STALE)) {
-      assertInstanceOf(GroupResult.Done.class, result);
-    }
-    return result instanceof GroupResult.Done;
+    var one = new ShareRequest.Settlement(PARTITION, offset, token, action);
+    GroupResult result = send(new ShareRequest.Settle(List.of(one), Optional.empty())).resultNow();
+    var settled = assertInstanceOf(ShareResponse.Settled.class, result);
+    return settled.refusal().isEmpty()
+        ? settled.attempts().getFirst() > 0
+        : fail(settled.toString());
   }
 
   void close(Worker worker) {

@@ -14,11 +14,13 @@ import io.minikafka.group.GroupEvent;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.share.Acknowledgement;
 import io.minikafka.group.share.ShareRequest;
+import io.minikafka.group.share.ShareResponse;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.acl.Access;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -86,9 +88,23 @@ public final class JobQueues {
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(Result.refused(refusal.get()));
     }
-    var settle =
-        new ShareRequest.Settle(receipt.partition(), receipt.offset(), receipt.token(), action);
-    return data.coordinator().ask(ticket -> new GroupEvent.Kafka(ticket, receipt.group(), settle));
+    var one =
+        new ShareRequest.Settlement(receipt.partition(), receipt.offset(), receipt.token(), action);
+    var settle = new ShareRequest.Settle(List.of(one), Optional.empty());
+    return data.coordinator()
+        .ask(ticket -> new GroupEvent.Kafka(ticket, receipt.group(), settle))
+        .thenApply(result -> result.flatMap(done -> outcome((ShareResponse.Settled) done)));
+  }
+
+  private static Result<GroupResult> outcome(ShareResponse.Settled settled) {
+    if (settled.refusal().isPresent()) {
+      return Result.refused(settled.refusal().get().error(), settled.refusal().get().message());
+    }
+    return settled.attempts().getFirst() > 0
+        ? Result.done(settled)
+        : Result.refused(
+            BrokerError.NOT_OWNER,
+            "The receipt's lock has ended: it was settled, it expired, or the group was reset");
   }
 
   /** A session of one request has no further requests to slow down. */

@@ -6,8 +6,6 @@ import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.record.DeliveredRange.Claim;
-import io.minikafka.group.result.GroupResult;
-import io.minikafka.group.result.GroupResult.Refused;
 import io.minikafka.group.share.RecordLocks.Lock;
 import io.minikafka.group.share.RecordLocks.LockedRange;
 import io.minikafka.group.share.ShareRequest.Adjustment;
@@ -15,7 +13,6 @@ import io.minikafka.group.share.ShareRequest.Demand;
 import io.minikafka.group.share.ShareResponse.Acquired;
 import io.minikafka.group.share.ShareResponse.LimitReached;
 import io.minikafka.group.share.ShareResponse.Outcome;
-import io.minikafka.result.BrokerError;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,7 +30,7 @@ import java.util.function.Predicate;
 final class DeliveryRules {
   private static final String NOT_HELD = "The member holds no records of this partition.";
 
-  private static final String NO_RENEWAL = "The group has share.renew.acknowledge.enable=false.";
+  static final String NO_RENEWAL = "The group has share.renew.acknowledge.enable=false.";
 
   private final EventContext context;
   private final ShareGroup group;
@@ -93,46 +90,27 @@ final class DeliveryRules {
       return Optional.of(NO_RENEWAL);
     }
     var offsets = list.stream().map(one -> new OffsetRange(one.first(), one.end())).toList();
-    return acknowledge(id, store.load(id, OffsetRange.spanning(offsets)), list, worker);
-  }
-
-  private Optional<String> acknowledge(
-      PartitionId id, SharePartition partition, List<Acknowledgement> list, Worker worker) {
-    recheck(id, partition);
+    SharePartition partition = store.load(id, OffsetRange.spanning(offsets));
     return partition
         .acknowledge(list, lock(worker, SendState.SENT))
-        .or(() -> {
-          partition.applyFailures();
-          return store.saveIfItFits(id, partition);
-        });
+        .or(() -> saveAcknowledged(id, partition));
   }
 
-  /**
-   * Applies a receipt. Unlike {@link #fetch}, this never confirms an offset that is already
-   * finished, so success means that this request has changed this attempt.
-   */
-  GroupResult settle(ShareRequest.Settle request) {
-    PartitionId id = request.partition();
-    if (group.offsets.head(id).isEmpty()) {
-      return ShareRequest.Settle.STALE;
-    }
-    SharePartition partition = store.load(id, OffsetRange.of(request.offset()));
-    Worker holder =
-        partition
-            .holder(request.offset())
-            .filter(worker -> request.token().equals(worker.token()))
-            .orElse(null);
-    if (holder == null) {
-      return ShareRequest.Settle.STALE;
-    }
-    if (request.action() == Acknowledgement.Action.RENEW && !config.shareRenewEnabled()) {
-      return new Refused(BrokerError.NOT_POSSIBLE, NO_RENEWAL);
-    }
-    group.onActivity(holder, context.nowMs);
-    var one = new Acknowledgement(request.offset(), request.offset() + 1, request.action());
-    return acknowledge(id, partition, List.of(one), holder)
-        .<GroupResult>map(full -> new Refused(BrokerError.LIMIT_REACHED, full))
-        .orElseGet(GroupResult.Done::new);
+  /** Returns the limit that keeps the copy from being saved, if any. */
+  Optional<String> saveAcknowledged(PartitionId id, SharePartition partition) {
+    recheck(id, partition);
+    partition.applyFailures();
+    return store.saveIfItFits(id, partition);
+  }
+
+  /** Acquires without waiting, after the parked fetches as in {@link #fetch}. */
+  ShareResponse.Fetched take(ShareRequest.Fetch request) {
+    serveParked();
+    Demand demand = request.demand();
+    return new ShareResponse.Fetched(
+        Map.of(),
+        demand.maxRecords() > 0 ? acquire(request.worker(), demand) : Acquired.NOTHING,
+        config);
   }
 
   private Outcome acquire(Worker worker, Demand demand) {
@@ -290,7 +268,7 @@ final class DeliveryRules {
     }
   }
 
-  private Lock lock(Worker worker, SendState send) {
+  Lock lock(Worker worker, SendState send) {
     UUID token = worker.token();
     Claim claim =
         token != null && context.table.hasQueueFormat() ? new Claim(token, context.wallMs) : null;

@@ -133,15 +133,11 @@ final class SharePartition {
     return Optional.empty();
   }
 
-  /** The worker that has the offset locked, if any. */
-  Optional<Worker> holder(long offset) {
-    return lockAt(offset).map(Lock::worker);
-  }
-
-  private Optional<Lock> lockAt(long offset) {
+  /** The job at this offset, if it is locked. */
+  Optional<Running> running(long offset) {
     Map.Entry<Long, JobState> entry = states.floorEntry(offset);
     return entry != null && entry.getValue() instanceof Running running
-        ? Optional.of(running.lock())
+        ? Optional.of(running)
         : Optional.empty();
   }
 
@@ -283,7 +279,7 @@ final class SharePartition {
    * @return the newly locked offsets, if any
    */
   Optional<OffsetRange> extendLock(OffsetRange range, Worker worker) {
-    Lock lock = lockAt(range.first() - 1).orElse(null);
+    Lock lock = running(range.first() - 1).map(Running::lock).orElse(null);
     if (lock == null || !lock.worker().equals(worker)) {
       return Optional.empty();
     }

@@ -54,16 +54,16 @@ public sealed interface ShareRequest extends KafkaRequest {
   record JoinAndFetch(String topic, Fetch fetch) implements ShareRequest {}
 
   /**
-   * Acknowledges one offset, if the worker with this token has it locked. It is refused with
-   * NOT_POSSIBLE if the group does not allow the action.
+   * Applies receipts, and then takes jobs in the same write.
+   *
+   * @param take never waits, and is left out if a settlement or the join is refused
    */
-  record Settle(PartitionId partition, long offset, UUID token, Acknowledgement.Action action)
-      implements ShareRequest {
-    public static final GroupResult.Refused STALE =
-        new GroupResult.Refused(
-            BrokerError.NOT_OWNER,
-            "The receipt's lock has ended: it was settled, it expired, or the group was reset");
-  }
+  record Settle(List<Settlement> settlements, Optional<JoinAndFetch> take)
+      implements ShareRequest {}
+
+  /** Acknowledges one offset, if the worker with this token has it locked. */
+  record Settlement(
+      PartitionId partition, long offset, UUID token, Acknowledgement.Action action) {}
 
   /**
    * What a fetch wants to acquire.
@@ -155,8 +155,7 @@ public sealed interface ShareRequest extends KafkaRequest {
               .ifPresentOrElse(
                   refused -> context.answer(ticket, refused),
                   () -> fetch.handle(context, ticket, group));
-      case Settle settle ->
-          context.answer(ticket, delivery.map(rules -> rules.settle(settle)).orElse(Settle.STALE));
+      case Settle settle -> context.answer(ticket, SettleRules.apply(context, found, settle));
       case Adjust adjust ->
           context.answer(
               ticket,

@@ -31,6 +31,17 @@ public sealed interface ShareResponse extends GroupResult.ProtocolResult {
   record Fetched(Map<PartitionId, String> rejected, Outcome outcome, GroupConfig config)
       implements ShareResponse {}
 
+  /**
+   * The response to {@link ShareRequest.Settle}.
+   *
+   * @param attempts for each settlement, the attempt that it has changed. It is 0 if the lock had
+   *     ended, or if the settlement was refused.
+   * @param refusal NOT_POSSIBLE if the group does not allow an action, or LIMIT_REACHED
+   */
+  record Settled(
+      List<Integer> attempts, Optional<GroupResult.Refused> refusal, Optional<Fetched> taken)
+      implements ShareResponse {}
+
   /** The offsets that were acquired to complete a batch. */
   record Adjusted(Map<PartitionId, OffsetRange> acquired) implements ShareResponse {}
 
