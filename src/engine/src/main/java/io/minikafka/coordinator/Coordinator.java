@@ -10,8 +10,11 @@ import io.minikafka.group.result.GroupDescription;
 import io.minikafka.group.result.GroupNews;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.result.GroupsPart;
+import io.minikafka.group.share.JobLog;
+import io.minikafka.group.share.Queues;
 import io.minikafka.limit.LimitUse;
 import io.minikafka.partition.Partition;
+import io.minikafka.partition.TransactionIndex;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Futures;
 import io.minikafka.result.Refusal;
@@ -281,6 +284,29 @@ public final class Coordinator {
   /** Describes one group through {@link #query}; empty if it does not exist. */
   public CompletableFuture<Optional<GroupDescription>> describe(String group) {
     return query(groups -> groups.describe(group, nowMs()));
+  }
+
+  /** Reads the jobs of share groups through {@link #query}. The reader must not keep a view. */
+  public <T> CompletableFuture<T> queryQueues(Function<Queues, T> reader) {
+    return query(groups ->
+        reader.apply(new Queues(groups, this::jobLog, nowMs(), dependencies.wallClock().millis())));
+  }
+
+  /** Empty if the partition does not exist or cannot be read. */
+  public Optional<JobLog> jobLog(PartitionId id) {
+    return dependencies
+        .topics()
+        .partition(id)
+        .filter(log -> log.snapshot().readable())
+        .map(log -> {
+          TransactionIndex transactions = log.transactionIndex();
+          boolean isSparse = transactions.inUse() || log.settings().store().cleanup().compacts();
+          return new JobLog(
+              log.snapshot().start(),
+              log.highWatermark(),
+              transactions.committedRecordsEnd(),
+              isSparse ? Long.MAX_VALUE : log.writtenGapEnd());
+        });
   }
 
   public CompletableFuture<Double> usage() {

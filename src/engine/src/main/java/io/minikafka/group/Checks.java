@@ -1,6 +1,7 @@
 package io.minikafka.group;
 
 import io.minikafka.Counted;
+import io.minikafka.directory.FormatVersion;
 import io.minikafka.group.result.GroupResult.Refused;
 import io.minikafka.result.BrokerError;
 import io.minikafka.text.Listing;
@@ -118,6 +119,16 @@ public final class Checks {
                 Counted.of(ids.size(), "member"),
                 Listing.of(shortIds, NAMED_MEMBERS),
                 group.lingeringMembers().map(" (%s)"::formatted).orElse("")));
+  }
+
+  /** Refuses a feature whose stored data would close the way back to the previous release. */
+  public static Optional<Refused> queueFormat(GroupTable table, String feature) {
+    return table.hasQueueFormat()
+        ? Optional.empty()
+        : refuse(
+            BrokerError.NOT_POSSIBLE,
+            "%s needs data format %d, which release 0.12.0 cannot open; run 'minikafka upgrade finalize' first"
+                .formatted(feature, FormatVersion.QUEUES));
   }
 
   /** Answers the request if there is something against it. */

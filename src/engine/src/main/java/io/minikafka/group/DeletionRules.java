@@ -108,6 +108,7 @@ final class DeletionRules {
     // As in Kafka. Without its offsets, a share group would skip the records that wait for it.
     boolean keepsOffsets = group.isShareGroup() && !group.offsets.commits.isEmpty();
     return !keepsOffsets
+        && !context.table.config(group.name).isPaused()
         && !group.isInUse()
         && context.table.transactions.ofGroup(group.name).isEmpty();
   }

@@ -1,5 +1,6 @@
 package io.minikafka.group;
 
+import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.record.GroupRecord;
 import io.minikafka.group.result.Answer;
 import io.minikafka.group.result.GroupNews;
@@ -68,6 +69,12 @@ public final class EventContext {
     table.apply(record);
     records.remove(record.key());
     records.put(record.key(), record);
+  }
+
+  /** Replaces all configs that are set for the group. */
+  public void writeConfig(String group, Map<GroupConfigKey, String> values) {
+    var key = new GroupRecord.ConfigKey(group);
+    write(values.isEmpty() ? new GroupRecord.Tombstone(key) : new GroupRecord.Config(key, values));
   }
 
   boolean hasWritten() {

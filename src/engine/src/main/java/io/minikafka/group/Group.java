@@ -1,11 +1,13 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
+import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.record.GroupRecord;
 import io.minikafka.group.result.GroupDescription.MemberView;
 import io.minikafka.group.result.GroupSummary;
 import io.minikafka.result.CoordinatorError;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,7 +85,24 @@ public abstract class Group extends Timed {
   void delete(EventContext context) {
     table.usedTopics.remember(context, this, offsets.commits.keySet());
     offsets.deleteIf(context, _ -> true);
+    deleteRecord(context);
+  }
+
+  /** Its configs outlive the group, but a pause would stop the next group of this name. */
+  public void deleteRecord(EventContext context) {
+    if (table.config(name).isPaused()) {
+      setPaused(context, false);
+    }
     context.delete(saved.key());
+  }
+
+  /** Stores the start of a pause, or removes it. */
+  public void setPaused(EventContext context, boolean paused) {
+    Map<GroupConfigKey, String> values = new HashMap<>(table.config(name).overrides());
+    values.compute(
+        GroupConfigKey.SHARE_PAUSED_AT_MS,
+        (_, _) -> paused ? String.valueOf(context.wallMs) : null);
+    context.writeConfig(name, values);
   }
 
   /** Deletes the offsets that it has in these partitions. Their topics still count as used. */

@@ -3,6 +3,7 @@ package io.minikafka.group;
 import io.minikafka.PartitionId;
 import io.minikafka.TopicIds;
 import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.record.GroupRecord;
 import io.minikafka.group.result.GroupDescription;
 import io.minikafka.group.result.GroupDescription.MemberView;
@@ -343,7 +344,10 @@ public final class Groups {
 
   /** The sorted names of the groups that have configs of their own. */
   public List<String> configured() {
-    return List.copyOf(table.configs.keySet());
+    return table.configs.keySet().stream()
+        .filter(
+            name -> !config(name).overrides().keySet().stream().allMatch(GroupConfigKey::isHidden))
+        .toList();
   }
 
   /** Why no group can be called that; empty if one can. */

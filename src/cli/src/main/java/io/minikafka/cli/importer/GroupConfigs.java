@@ -40,6 +40,10 @@ record GroupConfigs(Cluster source, Cluster target, Scope scope, Report report) 
           "false",
           "errors.deadletterqueue.topic.name",
           "",
+          "share.max.deliveries.per.second",
+          "0",
+          "share.ordered",
+          "false",
           "share.retry.backoff.max.ms",
           "900000",
           "share.retry.backoff.ms",
@@ -125,12 +129,14 @@ record GroupConfigs(Cluster source, Cluster target, Scope scope, Report report) 
 
   /**
    * Whether the entry is a built-in default that must not replace the target's: Kafka's isolation
-   * level runs aborted jobs, and not every target has a retry delay. The start is copied all the
-   * same, because Kafka stores no offset for a topic in which the group has only skipped records.
+   * level runs aborted jobs, and not every target has a retry delay, a rate or an order. The start
+   * is copied all the same, because Kafka stores no offset for a topic in which the group has only
+   * skipped records.
    */
   private static boolean yieldsToTheTarget(ConfigEntry entry) {
     return entry.source() == ConfigEntry.ConfigSource.DEFAULT_CONFIG
-        && (entry.name().equals("share.retry.backoff.ms")
+        && (Set.of("share.retry.backoff.ms", "share.max.deliveries.per.second", "share.ordered")
+                .contains(entry.name())
             || (entry.name().equals("share.isolation.level")
                 && "read_uncommitted".equals(entry.value())));
   }

@@ -5,7 +5,6 @@ import io.minikafka.group.EventContext;
 import io.minikafka.group.Footprint;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.config.GroupConfigKey;
-import io.minikafka.group.record.GroupRecord;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.result.GroupResult.Refused;
 import java.util.HashMap;
@@ -34,9 +33,7 @@ final class ConfigRules {
       return;
     }
     if (!alter.validateOnly() && !after.equals(before)) {
-      var key = new GroupRecord.ConfigKey(name);
-      context.write(
-          values.isEmpty() ? new GroupRecord.Tombstone(key) : new GroupRecord.Config(key, values));
+      context.writeConfig(name, values);
       context.table.group(name).ifPresent(group -> context.begin(group).configChanged(context));
     }
     context.answer(alter.ticket(), new GroupResult.Configured(after));
@@ -48,6 +45,12 @@ final class ConfigRules {
     return after
         .conflict()
         .flatMap(Checks::invalid)
+        .or(() ->
+            after.overrides().keySet().stream()
+                .filter(GroupConfigKey::needsQueueFormat)
+                .sorted()
+                .findFirst()
+                .flatMap(key -> Checks.queueFormat(context.table, key.key())))
         .or(() -> growth > 0 ? context.capacity.checkMemory(name, growth) : Optional.empty());
   }
 }

@@ -210,7 +210,7 @@ final class ResetRules {
       offsets.fence(group, partitions, "a reset of %s was undone");
       new LinkedHashMap<>(group.offsets.resets()).forEach((id, reset) -> restore(group, id, reset));
       if (deleted) {
-        context.delete(group.saved.key());
+        group.deleteRecord(context);
       }
     }
     context.answer(

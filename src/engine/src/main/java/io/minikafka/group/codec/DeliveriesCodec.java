@@ -30,7 +30,8 @@ import java.util.UUID;
  * list(u32 index of a range, id token, i64 lockTime), left out if empty; since format 8
  * </pre>
  *
- * <p>A range's count is its number of deliveries, or 255 if it is finished.
+ * <p>A range's count is its number of deliveries, or 255 if it is finished. A release time of -1
+ * marks a purged range.
  */
 final class DeliveriesCodec {
   /** By stored code. */
@@ -71,7 +72,7 @@ final class DeliveriesCodec {
     List<Claimed> claims = new ArrayList<>();
     for (int i = 0; i < ranges.size(); i++) {
       DeliveredRange range = ranges.get(i);
-      if (range.isWaiting()) {
+      if (range.isWaiting() || range.isPurged()) {
         waits.add(new Wait(i, FAILURES.indexOf(range.failure()), range.releasedAtMs()));
       }
       if (range.claim() instanceof Claim(UUID token, long sinceMs)) {

@@ -10,7 +10,10 @@ import static io.minikafka.group.config.GroupConfigKey.SHARE_AUTO_OFFSET_RESET;
 import static io.minikafka.group.config.GroupConfigKey.SHARE_DELIVERY_COUNT_LIMIT;
 import static io.minikafka.group.config.GroupConfigKey.SHARE_HEARTBEAT_INTERVAL_MS;
 import static io.minikafka.group.config.GroupConfigKey.SHARE_ISOLATION_LEVEL;
+import static io.minikafka.group.config.GroupConfigKey.SHARE_MAX_DELIVERIES_PER_SECOND;
+import static io.minikafka.group.config.GroupConfigKey.SHARE_ORDERED;
 import static io.minikafka.group.config.GroupConfigKey.SHARE_PARTITION_MAX_RECORD_LOCKS;
+import static io.minikafka.group.config.GroupConfigKey.SHARE_PAUSED_AT_MS;
 import static io.minikafka.group.config.GroupConfigKey.SHARE_RECORD_LOCK_DURATION_MS;
 import static io.minikafka.group.config.GroupConfigKey.SHARE_RENEW_ACKNOWLEDGE_ENABLE;
 import static io.minikafka.group.config.GroupConfigKey.SHARE_RETRY_BACKOFF_MAX_MS;
@@ -21,6 +24,7 @@ import io.minikafka.caller.Caller;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The configs of one group. Rules get it from {@code GroupTable.config} for each event, so a change
@@ -117,6 +121,26 @@ public record GroupConfig(
     return Boolean.parseBoolean(value(SHARE_RENEW_ACKNOWLEDGE_ENABLE));
   }
 
+  /** Deliveries per second; 0 for no limit. */
+  public int shareMaxRate() {
+    return number(SHARE_MAX_DELIVERIES_PER_SECOND);
+  }
+
+  public boolean shareOrdered() {
+    return Boolean.parseBoolean(value(SHARE_ORDERED));
+  }
+
+  public boolean isPaused() {
+    return overrides.containsKey(SHARE_PAUSED_AT_MS);
+  }
+
+  /** On the wall clock; empty unless the group is paused. */
+  public OptionalLong pausedAtMs() {
+    return isPaused()
+        ? OptionalLong.of(Long.parseLong(value(SHARE_PAUSED_AT_MS)))
+        : OptionalLong.empty();
+  }
+
   /** The delay after this many deliveries, at least one. */
   public long shareRetryDelayMs(int deliveries) {
     long firstMs = number(SHARE_RETRY_BACKOFF_MS);
@@ -160,7 +184,7 @@ public record GroupConfig(
 
   /** As in Kafka, an internal config is listed only if it is set. */
   public boolean isListed(GroupConfigKey key) {
-    return key != DEAD_LETTER_USER
+    return !key.isHidden()
         && (overrides.containsKey(key) || !key.key().endsWith(".offload.enable"));
   }
 
@@ -178,6 +202,9 @@ public record GroupConfig(
           SHARE_RENEW_ACKNOWLEDGE_ENABLE,
           SHARE_RETRY_BACKOFF_MS,
           SHARE_RETRY_BACKOFF_MAX_MS,
+          SHARE_MAX_DELIVERIES_PER_SECOND,
+          SHARE_ORDERED,
+          SHARE_PAUSED_AT_MS,
           DEAD_LETTER_TOPIC,
           DEAD_LETTER_COPY,
           DEAD_LETTER_USER ->

@@ -103,6 +103,16 @@ public enum GroupConfigKey {
       "900000",
       Values.between(0, 86_400_000),
       "The retry delay stops doubling at this value, but is never below share.retry.backoff.ms. Kafka does not have this config."),
+  SHARE_MAX_DELIVERIES_PER_SECOND(
+      "share.max.deliveries.per.second",
+      "0",
+      Values.between(0, 1_000_000),
+      "Deliveries per second to all members together, with a burst of one second; 0 for no limit. Kafka does not have this config."),
+  SHARE_ORDERED(
+      "share.ordered",
+      "false",
+      Values.BOOLEAN,
+      "Whether a partition delivers a record only after the previous one has finished or failed. Kafka does not have this config."),
   DEAD_LETTER_TOPIC(
       "errors.deadletterqueue.topic.name",
       "",
@@ -122,7 +132,13 @@ public enum GroupConfigKey {
       "errors.deadletterqueue.user",
       "",
       new Values(Type.STRING, "empty, or USER@HOST", text -> text.isEmpty() || text.contains("@")),
-      "Whose permissions apply to dead letters. Empty for a user without restrictions.");
+      "Whose permissions apply to dead letters. Empty for a user without restrictions."),
+  /** Set by a pause, hidden from clients, and deleted with the group. */
+  SHARE_PAUSED_AT_MS(
+      "share.paused.at.ms",
+      "0",
+      new Values(Type.STRING, "ms since the epoch", text -> text.matches("-?[0-9]{1,18}")),
+      "When the share group was paused.");
 
   /** The type of a value. */
   public enum Type {
@@ -169,7 +185,18 @@ public enum GroupConfigKey {
 
   /** The configs that clients can see and set. */
   public static List<GroupConfigKey> settable() {
-    return Arrays.stream(values()).filter(key -> key != DEAD_LETTER_USER).toList();
+    return Arrays.stream(values()).filter(key -> !key.isHidden()).toList();
+  }
+
+  public boolean isHidden() {
+    return this == DEAD_LETTER_USER || this == SHARE_PAUSED_AT_MS;
+  }
+
+  /** Whether release 0.12.0 cannot read it, so that it needs a finalized upgrade. */
+  public boolean needsQueueFormat() {
+    return this == SHARE_MAX_DELIVERIES_PER_SECOND
+        || this == SHARE_ORDERED
+        || this == SHARE_PAUSED_AT_MS;
   }
 
   /** Whether it decides which topics the broker reads and writes for dead letters. */

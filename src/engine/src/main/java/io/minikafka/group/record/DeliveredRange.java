@@ -12,13 +12,20 @@ import org.jspecify.annotations.Nullable;
  * @param end exclusive
  * @param count the number of deliveries, or {@link #FINISHED}
  * @param failure unless it is NONE, the records wait for their dead letters
- * @param releasedAtMs the wall clock time at which their retry delay began; 0 without a delay
+ * @param releasedAtMs the wall clock time at which their retry delay began; 0 without a delay, or
+ *     {@link #PURGED}
  * @param claim set while an HTTP worker has them locked
  */
 public record DeliveredRange(
     long first, long end, int count, Failure failure, long releasedAtMs, @Nullable Claim claim) {
   /** Not delivered again: accepted, dropped, in the dead-letter topic, or without a record. */
   public static final int FINISHED = 255;
+
+  /**
+   * The release time of records that were running during a purge. They are finished when their lock
+   * ends. Release 0.12.0 reads it as a delay that ended long ago.
+   */
+  public static final long PURGED = -1;
 
   /** Why a record ended without being accepted. */
   public enum Failure {
@@ -60,7 +67,11 @@ public record DeliveredRange(
   }
 
   public boolean awaitsRetry() {
-    return releasedAtMs != 0;
+    return releasedAtMs > 0;
+  }
+
+  public boolean isPurged() {
+    return releasedAtMs == PURGED;
   }
 
   public boolean isWaiting() {

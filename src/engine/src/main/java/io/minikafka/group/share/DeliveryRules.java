@@ -135,15 +135,19 @@ final class DeliveryRules {
       if (stored == null || log == null || stored.offset() >= end(log)) {
         continue;
       }
+      int allowed = allowance(id, wanted);
+      if (allowed == 0) {
+        continue;
+      }
       if (!fairShare.allowsLock()) {
         // A Kafka worker waits, as it does at the lock limit. HTTP workers would get a 204.
         ifNone = worker.hasToken() ? new LimitReached(FairShare.TOO_MANY_LOCKS) : ifNone;
         break;
       }
       boolean takesNew = fairShare.allowsNewJob(id);
-      SharePartition partition = store.loadAvailable(id, log.start(), wanted, takesNew);
+      SharePartition partition = store.loadAvailable(id, log.start(), allowed, takesNew);
       List<DeliveredRange> ranges =
-          partition.acquire(lock(worker, demand.send()), end(log), wanted, takesNew);
+          partition.acquire(lock(worker, demand.send()), end(log), allowed, takesNew);
       boolean suspect = !ranges.isEmpty() && partition.isSuspect(ranges.getFirst().count() - 1);
       if (suspect && !acquired.isEmpty()) {
         continue;
@@ -162,6 +166,22 @@ final class DeliveryRules {
       }
     }
     return acquired.isEmpty() ? ifNone : new Acquired(acquired);
+  }
+
+  /**
+   * How many of the wanted records the partition may deliver now, given the group's pause, order
+   * and rate. If none, the parked fetches are served by the resume, by the end of the running job,
+   * or by the timer.
+   */
+  private int allowance(PartitionId id, int wanted) {
+    if (config.isPaused() || (config.shareOrdered() && group.locks.count(id) > 0)) {
+      return 0;
+    }
+    int tokens = group.rate.tokens(config.shareMaxRate(), context.nowMs);
+    if (tokens == 0) {
+      group.retries.schedule(context, id, group.rate.nextTokenMs());
+    }
+    return Math.min(tokens, config.shareOrdered() ? 1 : wanted);
   }
 
   private long end(LogBounds log) {
@@ -184,10 +204,14 @@ final class DeliveryRules {
         continue;
       }
       SharePartition partition = store.load(id, adjustment.offsets());
+      long lockedBefore = RecordLocks.count(partition.locks());
       adjustment.absent().forEach(range -> partition.skip(range, worker));
       adjustment.unsent().forEach(range -> partition.unsend(range, worker));
+      group.rate.refund(lockedBefore - RecordLocks.count(partition.locks()));
       adjustment
           .restOfBatch()
+          .map(rest -> rest.limit(allowance(id, Integer.MAX_VALUE)))
+          .filter(rest -> rest.end() > rest.first())
           .flatMap(rest -> partition.extendLock(rest, worker))
           .ifPresent(range -> acquired.put(id, range));
       store.save(id, partition);
@@ -255,6 +279,11 @@ final class DeliveryRules {
             break;
           }
           fetch.complete(context, outcome);
+          if (config.shareMaxRate() > 0) {
+            // The partitions take turns, or the first one with a backlog would get every token.
+            group.changed.addLast(id);
+            break;
+          }
         }
       }
     }
@@ -272,6 +301,6 @@ final class DeliveryRules {
     UUID token = worker.token();
     Claim claim =
         token != null && context.table.hasQueueFormat() ? new Claim(token, context.wallMs) : null;
-    return new Lock(worker, context.nowMs + config.shareLockMs(), send, claim);
+    return new Lock(worker, context.wallMs, context.nowMs + config.shareLockMs(), send, claim);
   }
 }

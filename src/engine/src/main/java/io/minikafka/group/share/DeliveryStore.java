@@ -98,7 +98,12 @@ final class DeliveryStore {
       Claim claim = range.claim();
       if (claim != null) {
         var lock =
-            new Lock(Worker.withToken(member, claim.token()), deadlineMs, SendState.SENT, claim);
+            new Lock(
+                Worker.withToken(member, claim.token()),
+                claim.sinceMs(),
+                deadlineMs,
+                SendState.SENT,
+                claim);
         locks.add(new LockedRange(range.first(), range.end(), lock));
       }
     }
@@ -151,6 +156,7 @@ final class DeliveryStore {
       List<LockedRange> locks,
       Rewrite rewrite) {
     rewrite.records().forEach(context::write);
+    copy.acquired().forEach(range -> group.rate.take(range.length()));
     saveFailures(id, copy);
     group.locks.replace(id, copy.window.first, copy.window.end, locks);
     context.table.reserve(group);

@@ -16,9 +16,10 @@ import io.minikafka.group.share.RecordLocks.Lock;
  *                    it is released, or its lock ends        Retrying; Waiting without a delay
  *                    it is returned, or was never sent       Waiting, with the attempt undone
  *                    its lock is renewed                     Running
+ *                    it is purged                            Running; Finished instead of a retry
  * Retrying           its delay ends                          Waiting
  * Waiting, Retrying  no attempt is left, or it is deleted    Failed
- *                    its offset has no record                Finished
+ *                    it is purged, or has no record          Finished
  * Failed             its dead letter is durable, or not due  Finished
  * Finished           an operator redrives it                 Waiting, with all its attempts
  * }</pre>
@@ -35,11 +36,11 @@ sealed interface JobState {
     static final Waiting NEW = new Waiting(0);
 
     Running take(Lock lock) {
-      return new Running(attempts + 1, lock);
+      return new Running(attempts + 1, lock, false);
     }
   }
 
-  record Running(int attempts, Lock lock) implements JobState {
+  record Running(int attempts, Lock lock, boolean isPurged) implements JobState {
     /** Only a renewal uses {@code renewed}. */
     JobState acknowledge(Action action, Lock renewed, RetryDelay delay) {
       return switch (action) {
@@ -47,7 +48,7 @@ sealed interface JobState {
         case REJECT -> fail(Failure.REJECTED);
         case RELEASE -> release(delay);
         case RETURN -> undoAttempt();
-        case RENEW -> new Running(attempts, lock.renewedAs(renewed));
+        case RENEW -> new Running(attempts, lock.renewedAs(renewed), isPurged);
       };
     }
 
@@ -56,12 +57,12 @@ sealed interface JobState {
       return lock.send().isSent() ? release(delay) : undoAttempt();
     }
 
-    Waiting undoAttempt() {
-      return new Waiting(attempts - 1);
+    JobState undoAttempt() {
+      return isPurged ? Finished.STATE : new Waiting(attempts - 1);
     }
 
-    private Queued release(RetryDelay delay) {
-      return queued(attempts, delay.releaseTime(attempts), delay);
+    private JobState release(RetryDelay delay) {
+      return isPurged ? Finished.STATE : queued(attempts, delay.releaseTime(attempts), delay);
     }
   }
 
@@ -71,7 +72,7 @@ sealed interface JobState {
   /** The job waits for its dead letter. */
   record Failed(int attempts, Failure reason) implements JobState {}
 
-  /** The job is not delivered again: accepted, dropped, in the dead-letter topic, or absent. */
+  /** The job is not delivered again: accepted, purged, dropped, a dead letter, or absent. */
   record Finished() implements JobState {
     static final Finished STATE = new Finished();
 
@@ -85,13 +86,21 @@ sealed interface JobState {
     return new Failed(attempts(), reason);
   }
 
+  default JobState purge() {
+    return switch (this) {
+      case Queued _ -> Finished.STATE;
+      case Running(int attempts, Lock lock, var _) -> new Running(attempts, lock, true);
+      case Failed _, Finished _ -> this;
+    };
+  }
+
   default boolean isLockedBy(Worker worker) {
     return this instanceof Running running && running.lock.worker().equals(worker);
   }
 
   /** The state of a stored range that has no lock. */
   static JobState of(DeliveredRange range, RetryDelay delay) {
-    if (range.count() == DeliveredRange.FINISHED) {
+    if (range.count() == DeliveredRange.FINISHED || range.isPurged()) {
       return Finished.STATE;
     }
     return range.awaitsDeadLetter()
@@ -109,8 +118,14 @@ sealed interface JobState {
   default DeliveredRange toRange(long first, long end) {
     return switch (this) {
       case Waiting _, Finished _ -> new DeliveredRange(first, end, attempts());
-      case Running(int attempts, Lock lock) ->
-          new DeliveredRange(first, end, attempts, Failure.NONE, 0, lock.claim());
+      case Running(int attempts, Lock lock, boolean isPurged) ->
+          new DeliveredRange(
+              first,
+              end,
+              attempts,
+              Failure.NONE,
+              isPurged ? DeliveredRange.PURGED : 0,
+              lock.claim());
       case Retrying(int attempts, long releasedAtMs) ->
           new DeliveredRange(first, end, attempts, Failure.NONE, releasedAtMs);
       case Failed(int attempts, Failure reason) ->

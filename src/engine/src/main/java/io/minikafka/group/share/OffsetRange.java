@@ -10,6 +10,11 @@ public record OffsetRange(long first, long end) {
     return new OffsetRange(offset, offset + 1);
   }
 
+  /** Its first offsets, at most this many. */
+  OffsetRange limit(int count) {
+    return new OffsetRange(first, Math.min(end, first + count));
+  }
+
   /** The smallest range that contains all of these. */
   static OffsetRange spanning(Collection<OffsetRange> ranges) {
     return new OffsetRange(

@@ -27,16 +27,18 @@ final class RecordLocks extends Timed {
   private static final int RANGE_BYTES = 130;
 
   /**
+   * @param sinceMs the wall clock time at which the worker took the records
    * @param claim what is stored of the lock; null if a restart ends it
    */
-  record Lock(Worker worker, long deadlineMs, SendState send, @Nullable Claim claim) {
+  record Lock(Worker worker, long sinceMs, long deadlineMs, SendState send, @Nullable Claim claim) {
     Lock until(long atMs) {
-      return new Lock(worker, atMs, send, claim);
+      return new Lock(worker, sinceMs, atMs, send, claim);
     }
 
     /** Keeps the claim, so that a renewal writes nothing. */
     Lock renewedAs(Lock next) {
-      return claim == null ? next : new Lock(next.worker, next.deadlineMs, next.send, claim);
+      return new Lock(
+          next.worker, sinceMs, next.deadlineMs, next.send, claim == null ? next.claim : claim);
     }
   }
 

@@ -6,7 +6,10 @@ import io.minikafka.group.Timed;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Offers records to the parked fetches of one group when their retry delay ends. */
+/**
+ * Offers records to the parked fetches of one group when their retry delay ends, or the rate limit
+ * allows them.
+ */
 final class RetryTimer extends Timed {
   private final ShareGroup group;
   private final Map<PartitionId, Long> dueAtMs = new LinkedHashMap<>();

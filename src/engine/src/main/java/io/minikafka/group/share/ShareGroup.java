@@ -1,18 +1,21 @@
 package io.minikafka.group.share;
 
 import io.minikafka.PartitionId;
+import io.minikafka.group.Checks;
 import io.minikafka.group.EventContext;
 import io.minikafka.group.Group;
 import io.minikafka.group.GroupProtocol;
 import io.minikafka.group.GroupTable;
 import io.minikafka.group.KafkaCommit;
 import io.minikafka.group.TopicsView.TopicView;
+import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.record.GroupRecord;
 import io.minikafka.group.result.GroupDescription.MemberView;
 import io.minikafka.group.result.GroupDescription.OwnedView;
 import io.minikafka.group.result.GroupNews;
 import io.minikafka.group.result.GroupSummary;
 import io.minikafka.group.result.MemberState;
+import io.minikafka.result.BrokerError;
 import io.minikafka.result.CoordinatorError;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class ShareGroup extends Group {
   final RecordLocks locks;
   final RetryTimer retries = new RetryTimer(this);
+  final DeliveryRate rate = new DeliveryRate();
 
   /** The fetches that wait for records, oldest first. Only current members have parked fetches. */
   final SequencedSet<ParkedFetch> parked = new LinkedHashSet<>();
@@ -62,6 +66,26 @@ final class ShareGroup extends Group {
         epoch,
         ShareProtocol.ASSIGNOR,
         emptySinceMs);
+  }
+
+  /** The share group of this name. If there is none, the request has been refused. */
+  static Optional<ShareGroup> known(EventContext context, long ticket, String name) {
+    Optional<Group> found = Checks.known(context, ticket, name);
+    if (found.isPresent() && !found.get().isShareGroup()) {
+      context.refuse(
+          ticket,
+          BrokerError.NOT_POSSIBLE,
+          "group %s is not a share group, so it has no jobs".formatted(name));
+    }
+    return found.filter(Group::isShareGroup).map(ShareGroup.class::cast);
+  }
+
+  GroupConfig config() {
+    return table.config(name);
+  }
+
+  String topicOf(PartitionId partition) {
+    return table.topics.nameOf(partition);
   }
 
   int epoch() {
@@ -100,7 +124,7 @@ final class ShareGroup extends Group {
   }
 
   void renew(String member, long nowMs) {
-    sessionEndMs.put(member, nowMs + table.config(name).shareSessionMs());
+    sessionEndMs.put(member, nowMs + config().shareSessionMs());
     table.deadlines.watch(this);
   }
 
@@ -158,11 +182,10 @@ final class ShareGroup extends Group {
     replayed.addAll(members.keySet());
     new StartOffsets(context, this).startAddedPartitions();
     offsets.partitions().forEach(new DeliveryStore(context, this)::restoreLocks);
+    rate.startEmpty(config().shareMaxRate(), context.nowMs);
     // The restart may have ended a Kafka worker's last attempt. Fail its record now, so that it
-    // gets its dead letter even if no worker returns.
-    if (!table.config(name).deadLetterTopic().isEmpty()) {
-      new DeliveryRules(context, this).applyConfig();
-    }
+    // counts as failed and gets its dead letter even if no worker returns.
+    new DeliveryRules(context, this).applyConfig();
   }
 
   @Override
@@ -263,7 +286,7 @@ final class ShareGroup extends Group {
     return members().stream().anyMatch(ShareMember::isHttp)
         ? Optional.of(
             "HTTP workers leave %d s after their last request or lock"
-                .formatted(table.config(name).shareSessionMs() / 1000))
+                .formatted(config().shareSessionMs() / 1000))
         : Optional.empty();
   }
 
@@ -312,7 +335,7 @@ final class ShareGroup extends Group {
   @Override
   protected List<MemberView> describeMembers(long nowMs) {
     Map<String, Set<PartitionId>> locked = locks.partitionsByMember();
-    int sessionMs = table.config(name).shareSessionMs();
+    int sessionMs = config().shareSessionMs();
     List<MemberView> views = new ArrayList<>();
     for (ShareMember member : members()) {
       long leftMs = Math.clamp(sessionEndMs.getOrDefault(member.id(), nowMs) - nowMs, 0, sessionMs);

@@ -58,7 +58,7 @@ final class SharePartition {
   static final int MAX_SKIPPED_OFFSETS = 1000;
 
   /** Consecutive offsets in the same state. */
-  private record Run(long first, long end, JobState state) {}
+  record Run(long first, long end, JobState state) {}
 
   final Window window;
 
@@ -105,7 +105,8 @@ final class SharePartition {
       LockedRange locked = locks.getFirst();
       if (locked.end() > range.first()) {
         states.put(
-            Math.max(locked.first(), range.first()), new Running(stored.attempts(), locked.lock()));
+            Math.max(locked.first(), range.first()),
+            new Running(range.count(), locked.lock(), range.isPurged()));
         states.put(Math.min(locked.end(), range.end()), stored);
       }
       if (locked.end() > range.end()) {
@@ -206,6 +207,11 @@ final class SharePartition {
     update(range.first(), range.end(), old -> old instanceof Failed ? Finished.STATE : old);
   }
 
+  /** Finishes the queued records below {@code end}, and keeps the locked ones from a retry. */
+  void purge(long end) {
+    update(0, end, JobState::purge);
+  }
+
   /** Gives the finished records all their attempts again. Any other record is left as it is. */
   void reopen(long first, long end) {
     if (first < states.firstKey() && first >= window.first) {
@@ -214,14 +220,22 @@ final class SharePartition {
     update(first, end, old -> old instanceof Finished ? Waiting.NEW : old);
   }
 
-  /** The lowest offset that is available. See {@link #acquire} for {@code takesNew}. */
+  /**
+   * The lowest offset that is available, or that an ordered queue must wait for. See {@link
+   * #acquire} for {@code takesNew}.
+   */
   OptionalLong firstAvailable(boolean takesNew) {
     for (Run run : runs()) {
-      if (run.state instanceof Waiting(int attempts) && (takesNew || attempts > 0)) {
+      if ((run.state instanceof Waiting(int attempts) && (takesNew || attempts > 0))
+          || blocksLater(run)) {
         return OptionalLong.of(run.first);
       }
     }
     return OptionalLong.empty();
+  }
+
+  private boolean blocksLater(Run run) {
+    return run.state instanceof Retrying && config.shareOrdered();
   }
 
   /** The time until the first retry delay ends; empty if no record is retrying. */
@@ -249,7 +263,7 @@ final class SharePartition {
     long free = takesNew ? maxLocks - countInFlight() : 0;
     long skipped = 0;
     for (Run run : runs()) {
-      if (wanted == 0 || run.first >= logEnd || skipped > MAX_SKIPPED_OFFSETS) {
+      if (wanted == 0 || run.first >= logEnd || skipped > MAX_SKIPPED_OFFSETS || blocksLater(run)) {
         break;
       }
       int count = run.state.attempts();
@@ -378,7 +392,7 @@ final class SharePartition {
   }
 
   /** The longest runs, in order. */
-  private List<Run> runs() {
+  List<Run> runs() {
     if (cachedRuns == null) {
       cachedRuns = findRuns();
     }

@@ -1,0 +1,24 @@
+package io.minikafka.group.share;
+
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * What a share group is doing. Immutable. Times are on the wall clock.
+ *
+ * @param topics those in which it has offsets, sorted by name
+ * @param idleSinceMs when its last member left, or it was created; empty while it has members
+ */
+public record QueueStatus(
+    String group, List<Topic> topics, OptionalLong pausedAtMs, OptionalLong idleSinceMs) {
+  /**
+   * @param counts without the waiting and retrying jobs of offline partitions
+   * @param hasWorkers whether a job is running, or a member subscribes to the topic. HTTP workers
+   *     are a member during a request or a lock, and for one session timeout after it.
+   */
+  public record Topic(String name, JobCounts counts, boolean hasWorkers) {}
+
+  public JobCounts total() {
+    return topics.stream().map(Topic::counts).reduce(JobCounts.NONE, JobCounts::plus);
+  }
+}

@@ -1,0 +1,213 @@
+package io.minikafka.group.share;
+
+import io.minikafka.PartitionId;
+import io.minikafka.TopicPartition;
+import io.minikafka.group.PagedCommit.Window;
+import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.record.DeliveredRange.Failure;
+import io.minikafka.group.record.FailedRange;
+import io.minikafka.group.share.JobState.Failed;
+import io.minikafka.group.share.JobState.Finished;
+import io.minikafka.group.share.JobState.Queued;
+import io.minikafka.group.share.JobState.Retrying;
+import io.minikafka.group.share.JobState.Running;
+import io.minikafka.group.share.JobState.Waiting;
+import io.minikafka.group.share.JobStatus.State;
+import io.minikafka.group.share.SharePartition.Run;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Counts and lists the jobs of one share group, and changes nothing. It reads the group's ranges
+ * and locks in memory, and never a record, so a million waiting jobs cost as much as one.
+ */
+public final class QueueView {
+  private static final JobLog OFFLINE = new JobLog(0, 0, 0, 0);
+
+  /** The first position of a page. It stays valid when jobs and topics change. */
+  public record Cursor(TopicPartition partition, long offset) {
+    public static final Cursor FIRST = new Cursor(new TopicPartition("", 0), 0);
+  }
+
+  /** Jobs in the order of topic name, partition and offset. The last page has no next one. */
+  public record Page(List<JobStatus> jobs, Optional<Cursor> next) {}
+
+  private final ShareGroup group;
+  private final GroupConfig config;
+  private final Function<PartitionId, Optional<JobLog>> logs;
+  private final long nowMs;
+  private final long wallMs;
+
+  QueueView(
+      ShareGroup group, Function<PartitionId, Optional<JobLog>> logs, long nowMs, long wallMs) {
+    this.group = group;
+    this.config = group.config();
+    this.logs = logs;
+    this.nowMs = nowMs;
+    this.wallMs = wallMs;
+  }
+
+  /** The partitions in which the group has offsets. */
+  public NavigableMap<TopicPartition, PartitionId> partitions() {
+    NavigableMap<TopicPartition, PartitionId> partitions = new TreeMap<>();
+    for (PartitionId id : group.offsets.partitions()) {
+      partitions.put(new TopicPartition(group.topicOf(id), id.partition()), id);
+    }
+    return partitions;
+  }
+
+  public QueueStatus status() {
+    Map<String, JobCounts> counts = new TreeMap<>();
+    for (PartitionId id : group.offsets.partitions()) {
+      counts.merge(group.topicOf(id), count(id, Long.MAX_VALUE), JobCounts::plus);
+    }
+    group
+        .offsets
+        .failed
+        .pages()
+        .forEach(page -> {
+          long failed = page.ranges().stream().mapToLong(FailedRange::length).sum();
+          counts.computeIfPresent(
+              group.topicOf(page.key().partition()),
+              (_, sum) -> sum.plus(new JobCounts(0, 0, 0, failed, false)));
+        });
+    List<QueueStatus.Topic> topics = new ArrayList<>();
+    counts.forEach((topic, sum) ->
+        topics.add(new QueueStatus.Topic(topic, sum, sum.running() > 0 || hasSubscriber(topic))));
+    return new QueueStatus(
+        group.name,
+        List.copyOf(topics),
+        config.pausedAtMs(),
+        group.isInUse() ? OptionalLong.empty() : OptionalLong.of(group.saved.emptySinceMs()));
+  }
+
+  private boolean hasSubscriber(String topic) {
+    return group.members().stream().anyMatch(member -> member.topics().contains(topic));
+  }
+
+  /** The jobs below {@code end}. The failed ones are only those that await their dead letters. */
+  JobCounts count(PartitionId id, long end) {
+    JobLog log = log(id);
+    Map<State, Long> counts = new EnumMap<>(State.class);
+    boolean isAtMost = false;
+    for (Run run : jobRuns(id, log, new OffsetRange(0, end))) {
+      counts.merge(stateOf(run), run.end() - run.first(), Long::sum);
+      isAtMost |= run.state().equals(Waiting.NEW) && run.first() < log.sparseEnd();
+    }
+    return new JobCounts(
+        counts.getOrDefault(State.WAITING, 0L),
+        counts.getOrDefault(State.RUNNING, 0L),
+        counts.getOrDefault(State.RETRYING, 0L),
+        counts.getOrDefault(State.FAILED, 0L),
+        isAtMost);
+  }
+
+  /**
+   * Lists the jobs in a state other than FINISHED. Where their count is only an upper bound, some
+   * waiting positions have no record.
+   */
+  public Page jobs(State state, Predicate<String> topics, Cursor from, int limit) {
+    List<JobStatus> jobs = new ArrayList<>();
+    for (var entry : partitions().tailMap(from.partition).entrySet()) {
+      if (!topics.test(entry.getKey().topic())) {
+        continue;
+      }
+      PartitionId id = entry.getValue();
+      long first = entry.getKey().equals(from.partition) ? from.offset : 0;
+      for (Run run : jobRuns(id, log(id), new OffsetRange(first, Long.MAX_VALUE))) {
+        for (long offset = run.first(); offset < run.end() && stateOf(run) == state; offset++) {
+          if (jobs.size() == limit) {
+            return new Page(jobs, Optional.of(new Cursor(entry.getKey(), offset)));
+          }
+          jobs.add(describe(id, offset, run));
+        }
+      }
+    }
+    return new Page(jobs, Optional.empty());
+  }
+
+  /** Empty if the group does not read the partition, or the log has no job there to deliver. */
+  public Optional<JobStatus> job(PartitionId id, long offset) {
+    return group
+        .offsets
+        .head(id)
+        .flatMap(head ->
+            offset < head.offset()
+                ? Optional.of(new Run(offset, offset + 1, Finished.STATE))
+                : jobRuns(id, log(id), OffsetRange.of(offset)).stream().findFirst())
+        .map(run -> describe(id, offset, run));
+  }
+
+  private JobLog log(PartitionId id) {
+    return logs.apply(id).orElse(OFFLINE);
+  }
+
+  /** The runs within these offsets. A queued offset is a job only while the log has it. */
+  private List<Run> jobRuns(PartitionId id, JobLog log, OffsetRange offsets) {
+    Window window = group.offsets.pages(id).window(offsets.first(), offsets.end());
+    var copy =
+        new SharePartition(
+            window, group.locks.within(id, window.first, window.end), 0, config, wallMs);
+    long jobsEnd = log.jobsEnd(config);
+    List<Run> runs = new ArrayList<>();
+    for (Run run : copy.runs()) {
+      boolean isQueued = run.state() instanceof Queued;
+      long first = Math.max(Math.max(run.first(), offsets.first()), isQueued ? log.start() : 0);
+      long end = Math.min(Math.min(run.end(), offsets.end()), isQueued ? jobsEnd : Long.MAX_VALUE);
+      if (first < end) {
+        runs.add(new Run(first, end, run.state()));
+      }
+    }
+    return runs;
+  }
+
+  private static State stateOf(Run run) {
+    return switch (run.state()) {
+      case Waiting _ -> State.WAITING;
+      case Running _ -> State.RUNNING;
+      case Retrying _ -> State.RETRYING;
+      case Failed _ -> State.FAILED;
+      case Finished _ -> State.FINISHED;
+    };
+  }
+
+  private JobStatus describe(PartitionId id, long offset, Run run) {
+    State state = stateOf(run);
+    return switch (run.state()) {
+      case Waiting(int attempts) ->
+          new JobStatus(id, offset, state, attempts, 0, 0, "", Failure.NONE);
+      case Running(int attempts, var lock, var _) ->
+          new JobStatus(
+              id,
+              offset,
+              state,
+              attempts,
+              lock.sinceMs(),
+              wallMs + lock.deadlineMs() - nowMs,
+              lock.worker().member(),
+              Failure.NONE);
+      case Retrying(int attempts, long releasedAtMs) ->
+          // Release times are rounded up.
+          new JobStatus(
+              id,
+              offset,
+              state,
+              attempts,
+              Math.min(wallMs, releasedAtMs),
+              releasedAtMs + config.shareRetryDelayMs(attempts),
+              "",
+              Failure.NONE);
+      case Failed(int attempts, Failure reason) ->
+          new JobStatus(id, offset, state, attempts, 0, 0, "", reason);
+      case Finished _ -> new JobStatus(id, offset, state, 0, 0, 0, "", Failure.NONE);
+    };
+  }
+}
