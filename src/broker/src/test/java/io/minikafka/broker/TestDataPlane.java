@@ -14,6 +14,7 @@ import io.minikafka.broker.data.Session;
 import io.minikafka.broker.fetch.ParkedFetches;
 import io.minikafka.broker.fetch.Replays;
 import io.minikafka.broker.fetch.SessionMemory;
+import io.minikafka.broker.queue.JobErrors;
 import io.minikafka.broker.session.DataSession;
 import io.minikafka.broker.session.DataSessions;
 import io.minikafka.broker.share.ShareFetches;
@@ -140,7 +141,8 @@ public class TestDataPlane implements AutoCloseable {
 
   /** Opens sessions on a variant of {@link #data}. */
   public final DataSessions sessionsOf(DataPlane variant) {
-    return new DataSessions(variant, parkedFetches, new Replays(1), shareFetches);
+    var errors = new JobErrors(topics, variant.worker(), InstantSource.system());
+    return new DataSessions(variant, parkedFetches, new Replays(1), shareFetches, errors);
   }
 
   public DataSession open(Caller caller, Session.Peer peer) {

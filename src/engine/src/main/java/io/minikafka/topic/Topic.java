@@ -19,6 +19,9 @@ public record Topic(TopicEntry entry, PartitionSettings settings, List<Partition
   /** The audit trail: an internal topic that clients may consume. */
   public static final String AUDIT = "__minikafka_audit";
 
+  /** The error texts of jobs: an internal topic that only superusers may read. */
+  public static final String JOB_ERRORS = "__minikafka_job_errors";
+
   public Topic {
     partitions = List.copyOf(partitions);
   }

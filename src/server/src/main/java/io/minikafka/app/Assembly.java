@@ -23,6 +23,7 @@ import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.ProducerIds;
 import io.minikafka.broker.fetch.Replays;
+import io.minikafka.broker.queue.JobErrors;
 import io.minikafka.broker.schedule.Schedules;
 import io.minikafka.broker.session.DataSessions;
 import io.minikafka.broker.topics.TopicAdministration;
@@ -404,7 +405,8 @@ final class Assembly {
                 data,
                 resources.parkedFetches(),
                 new Replays(Runtime.getRuntime().availableProcessors()),
-                resources.shareFetches()),
+                resources.shareFetches(),
+                new JobErrors(core.topics, threads.worker(), dependencies.clock)),
             settings.kafka().enabled()
                 ? List.of(guard.apply(kafka(data, resources.identity(port), controls)), own)
                 : List.of(own),

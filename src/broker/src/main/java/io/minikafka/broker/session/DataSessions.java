@@ -5,12 +5,17 @@ import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.Session;
 import io.minikafka.broker.fetch.ParkedFetches;
 import io.minikafka.broker.fetch.Replays;
+import io.minikafka.broker.queue.JobErrors;
 import io.minikafka.broker.share.ShareFetches;
 import io.minikafka.caller.Caller;
 
 /** Opens the sessions of clients, and ends their waits at shutdown. Thread-safe. */
 public record DataSessions(
-    DataPlane data, ParkedFetches parkedFetches, Replays replays, ShareFetches shareFetches) {
+    DataPlane data,
+    ParkedFetches parkedFetches,
+    Replays replays,
+    ShareFetches shareFetches,
+    JobErrors jobErrors) {
   public DataSession open(Caller caller, Endpoint endpoint, Session.Peer peer) {
     return new DataSession(this, caller, endpoint, peer, /* isConnection= */ true);
   }

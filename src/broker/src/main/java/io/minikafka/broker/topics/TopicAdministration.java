@@ -629,8 +629,7 @@ public final class TopicAdministration {
       boolean validateOnly,
       Consumer<String> warnings,
       Audit.Change change) {
-    return unlessInternal(
-        name,
+    Supplier<CompletableFuture<Result<List<LogStart>>>> delete =
         () -> {
           Optional<Topic> topic = topics.topic(name);
           if (topic.isEmpty()) {
@@ -663,7 +662,9 @@ public final class TopicAdministration {
                   TopicChangeEvents.reportTrim(
                       change, name, before, TopicChangeEvents.logStarts(topic.get(), starts)))
               : answer;
-        });
+        };
+    // Error texts can hold personal data, and the broker needs none of them.
+    return name.equals(Topic.JOB_ERRORS) ? delete.get() : unlessInternal(name, delete);
   }
 
   /**

@@ -244,6 +244,10 @@ public final class Authorizer {
     if (type == TOPIC && name.equals(Topic.AUDIT)) {
       return decideOnAuditTrail(acls.applying(who, operation, TOPIC, name), operation);
     }
+    // It has the texts of all queues, and a text is as confidential as its job.
+    if (type == TOPIC && name.equals(Topic.JOB_ERRORS)) {
+      return Decision.NO_ACL;
+    }
     if (type == TOPIC && origins.mayAffect(name)) {
       return origins.deciding(operation, name).stream()
           .map(origin -> origin.decide(acls, openWithoutAcls, who, operation))

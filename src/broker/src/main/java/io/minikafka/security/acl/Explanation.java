@@ -167,6 +167,9 @@ public record Explanation(
     if (name.equals(Topic.AUDIT)) {
       return "the audit trail can only be read, and only with an ACL that names it";
     }
+    if (name.equals(Topic.JOB_ERRORS)) {
+      return "only superusers may use this topic; 'group jobs' shows a queue's error texts";
+    }
     return others.isEmpty()
         ? "no ACL allows it"
         : "the topic has the records of another, and no ACL allows it for those";

@@ -96,7 +96,12 @@ final class ReplayRig {
             Optional.empty());
     DataSessions shared = broker.sessions();
     sessions =
-        new DataSessions(data, shared.parkedFetches(), new Replays(CORES), shared.shareFetches());
+        new DataSessions(
+            data,
+            shared.parkedFetches(),
+            new Replays(CORES),
+            shared.shareFetches(),
+            shared.jobErrors());
     TestAcls.set(security, ALLOW_ALL);
   }
 

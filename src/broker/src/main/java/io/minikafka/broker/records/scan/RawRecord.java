@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -93,6 +94,20 @@ public record RawRecord(
     var scanner = new LogScanner(Visibility.ALL);
     scanner.scan(target, from, to, READ_BYTES, adapt(visitor, onSkipped));
     return scanner.position();
+  }
+
+  /** Visits all readable records from {@code from} to before {@code to}. Blocks. */
+  public static void scanAll(
+      Target target, long from, long to, BiConsumer<Long, RawRecord> receiver) {
+    Visitor all =
+        (offset, record) -> {
+          receiver.accept(offset, record);
+          return true;
+        };
+    for (long next = from, before = -1; next < to && next > before; ) {
+      before = next;
+      next = scan(target, next, to, all, _ -> {});
+    }
   }
 
   /**
