@@ -77,7 +77,7 @@ public final class EventContext {
     write(values.isEmpty() ? new GroupRecord.Tombstone(key) : new GroupRecord.Config(key, values));
   }
 
-  boolean hasWritten() {
+  public boolean hasWritten() {
     return !records.isEmpty();
   }
 

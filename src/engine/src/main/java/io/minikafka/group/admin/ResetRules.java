@@ -118,7 +118,8 @@ final class ResetRules {
     }
     long generation = found.map(Group::generation).orElse(0L);
     if (set.generation().isPresent() && set.generation().getAsLong() != generation) {
-      return moved(
+      return overtaken(
+          set.group(),
           "group %s is at generation %d, not %d"
               .formatted(set.group(), generation, set.generation().getAsLong()));
     }
@@ -169,7 +170,8 @@ final class ResetRules {
       return moved("partition %s no longer exists".formatted(title(partition)));
     }
     if (!committed.equals(change.expected())) {
-      return moved(
+      return overtaken(
+          set.group(),
           "%s was committed after the plan was made: %s"
               .formatted(title(partition), describe(change.expected(), committed)));
     }
@@ -309,6 +311,17 @@ final class ResetRules {
         .map(one ->
             "at " + one.offset() + (one.deliveries().isEmpty() ? "" : " with later deliveries"))
         .orElse("not committed");
+  }
+
+  /** A busy queue changes with every job, so planning again would not help. */
+  private Optional<Refused> overtaken(String group, String message) {
+    boolean hasWorkers =
+        context.table.group(group).filter(one -> one.isShareGroup() && one.isInUse()).isPresent();
+    return moved(
+        hasWorkers
+            ? message
+                + "; its workers keep changing it. To drop the waiting jobs, use 'minikafka group purge'. To reset it, use 'minikafka group pause' and let the running jobs end"
+            : message);
   }
 
   private static Optional<Refused> moved(String message) {

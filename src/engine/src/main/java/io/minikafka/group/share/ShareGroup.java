@@ -184,8 +184,11 @@ final class ShareGroup extends Group {
     offsets.partitions().forEach(new DeliveryStore(context, this)::restoreLocks);
     rate.startEmpty(config().shareMaxRate(), context.nowMs);
     // The restart may have ended a Kafka worker's last attempt. Fail its record now, so that it
-    // counts as failed and gets its dead letter even if no worker returns.
-    new DeliveryRules(context, this).applyConfig();
+    // counts as failed and gets its dead letter even if no worker returns. A reload on a full
+    // disk writes nothing, and leaves the count to the next fetch.
+    if (context.hasWritten() || !config().deadLetterTopic().isEmpty()) {
+      new DeliveryRules(context, this).applyConfig();
+    }
   }
 
   @Override
