@@ -77,6 +77,67 @@ paths:
         "431": {$ref: "#/components/responses/LargeHeaders"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
+  /v1/topics/{topic}/batch:
+    post:
+      operationId: batch
+      summary: Append up to 500 jobs
+      description: >-
+        Has the rights and limits of send. The batch is validated whole, so any 4xx stores nothing.
+        If one job is at fault, the 400, 409 or 413 has its index; send the others again.
+        Jobs without a key share one partition. Keep a batch to about 1 MiB: it is refused above
+        2 MiB of keys, values and headers, or 7 MiB of JSON. One job of the largest size always fits.
+      parameters:
+        - $ref: "#/components/parameters/topic"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [jobs]
+              additionalProperties: false
+              properties:
+                jobs: {type: array, maxItems: 500, items: {$ref: "#/components/schemas/NewJob"}}
+      responses:
+        "200":
+          description: All jobs are fsynced. Their positions are in the order of the request.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [jobs]
+                properties:
+                  jobs: {type: array, items: {$ref: "#/components/schemas/Position"}}
+        "400": {$ref: "#/components/responses/Invalid"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/UnknownTopic"}
+        "405": {$ref: "#/components/responses/NotPost"}
+        "408": {$ref: "#/components/responses/SlowBody"}
+        "409": {$ref: "#/components/responses/OtherHash"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "414": {$ref: "#/components/responses/LongUrl"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "431": {$ref: "#/components/responses/LargeHeaders"}
+        "503":
+          description: >-
+            A temporary fault. If the body has jobs, send again only those with an error.
+            Otherwise send all again, which can duplicate them.
+          headers: {Retry-After: {description: Seconds., schema: {type: integer}}}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [message]
+                properties:
+                  message: {type: string}
+                  jobs:
+                    type: array
+                    items:
+                      oneOf:
+                        - $ref: "#/components/schemas/Position"
+                        - {type: object, required: [error], properties: {error: {type: string}}}
+
   /v1/groups/{group}/topics/{topic}/next:
     post:
       operationId: next
@@ -137,6 +198,69 @@ paths:
         "431": {$ref: "#/components/responses/LargeHeaders"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
+  /v1/groups/{group}/topics/{topic}/work:
+    post:
+      operationId: work
+      summary: Settle up to 500 receipts, and then lock the next jobs
+      description: >-
+        Has the rights and limits of next and of the routes for receipts, and needs one fsync.
+        A request with a receipt never waits, and gets no jobs where next would get an error.
+        Its 409 means that the group has renewal disabled; the other receipts were applied.
+        The jobs of a lost response return when their locks end.
+      parameters:
+        - {name: group, in: path, required: true, schema: {type: string}}
+        - $ref: "#/components/parameters/topic"
+        - name: max
+          in: query
+          description: >-
+            The most jobs to take; 0 only settles. A response can have fewer although more are available.
+            It has about 1 MiB of records at most, or one larger job.
+          schema: {type: integer, minimum: 0, maximum: 500, default: 1}
+        - name: wait
+          in: query
+          description: How long to wait for the first job, at most 60s.
+          schema: {type: string, default: 20s}
+      requestBody:
+        description: Receipts of this group and topic, each under its action. The body may be empty.
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                accept: {type: array, items: {type: string}}
+                renew: {type: array, items: {type: string}}
+                return: {type: array, items: {type: string}}
+                release: {type: array, items: {$ref: "#/components/schemas/Failure"}}
+                reject: {type: array, items: {$ref: "#/components/schemas/Failure"}}
+      responses:
+        "200":
+          description: The receipts and the new locks are fsynced. A long response is chunked.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [jobs, gone]
+                properties:
+                  jobs: {type: array, items: {$ref: "#/components/schemas/Job"}}
+                  gone:
+                    description: The receipts that would get 410 alone. After a retry, the first try may have settled them.
+                    type: array
+                    items: {type: string}
+                  lockMs: {description: The duration of the jobs' locks. Absent without jobs., type: integer}
+        "400": {$ref: "#/components/responses/Invalid"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/UnknownTopic"}
+        "405": {$ref: "#/components/responses/NotPost"}
+        "408": {$ref: "#/components/responses/SlowBody"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "414": {$ref: "#/components/responses/LongUrl"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "431": {$ref: "#/components/responses/LargeHeaders"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
   /v1/receipts/{receipt}/accept:
     post:
       operationId: accept
@@ -161,6 +285,7 @@ paths:
       summary: End this attempt, and retry the job after its delay
       parameters:
         - $ref: "#/components/parameters/receipt"
+      requestBody: {$ref: "#/components/requestBodies/ErrorText"}
       responses:
         "204": {$ref: "#/components/responses/Changed"}
         "400": {$ref: "#/components/responses/Invalid"}
@@ -179,6 +304,7 @@ paths:
       summary: Fail the job without another attempt
       parameters:
         - $ref: "#/components/parameters/receipt"
+      requestBody: {$ref: "#/components/requestBodies/ErrorText"}
       responses:
         "204": {$ref: "#/components/responses/Changed"}
         "400": {$ref: "#/components/responses/Invalid"}
@@ -241,18 +367,88 @@ components:
       required: true
       description: A job's Minikafka-Receipt. Using it needs read on its group and topic.
       schema: {type: string}
+  requestBodies:
+    ErrorText:
+      description: Why the job failed. The broker keeps the first 1 KiB.
+      content: {text/plain: {schema: {type: string}}}
   schemas:
     Error:
       type: object
       required: [message]
       properties:
         message: {type: string}
+        index: {description: "The job of a batch that is at fault, from 0.", type: integer}
+    Position:
+      type: object
+      required: [partition, offset]
+      properties:
+        partition: {type: integer}
+        offset: {type: integer, format: int64}
+    Content:
+      description: Text, which is stored as UTF-8. An object or array is stored as compact JSON.
+      type: [string, object, array, "null"]
+    Base64: {type: [string, "null"], contentEncoding: base64}
+    NewJob:
+      description: >-
+        Needs value or valueBase64, of at most 1 MiB. A null value cancels a scheduled job.
+        The key and headers may have 8 KiB when percent-encoded.
+      type: object
+      additionalProperties: false
+      properties:
+        value: {$ref: "#/components/schemas/Content"}
+        valueBase64: {$ref: "#/components/schemas/Base64"}
+        key: {$ref: "#/components/schemas/Content"}
+        keyBase64: {$ref: "#/components/schemas/Base64"}
+        headers:
+          type: [array, "null"]
+          items:
+            type: object
+            required: [key]
+            additionalProperties: false
+            properties:
+              key: {type: string}
+              value: {$ref: "#/components/schemas/Content"}
+              valueBase64: {$ref: "#/components/schemas/Base64"}
+        at: {description: As in send., type: [string, "null"], examples: ["+1d", "2027-01-31T12:00:00Z"]}
+    Job:
+      description: >-
+        Bytes that are not text are in the field with the suffix Base64, and the other field is absent.
+        A null key and an empty list of headers are absent too.
+      type: object
+      required: [receipt, attempt, partition, offset, timestamp]
+      properties:
+        receipt: {description: Also valid in the routes for receipts., type: string}
+        attempt: {description: 1 for the first delivery., type: integer}
+        partition: {type: integer}
+        offset: {type: integer, format: int64}
+        timestamp: {description: Milliseconds since 1970., type: integer, format: int64}
+        value: {type: [string, "null"]}
+        valueBase64: {type: string, contentEncoding: base64}
+        key: {type: string}
+        keyBase64: {type: string, contentEncoding: base64}
+        headers:
+          type: array
+          items:
+            type: object
+            properties:
+              key: {type: string}
+              keyBase64: {description: Only a Kafka client can store a name that is not UTF-8., type: string, contentEncoding: base64}
+              value: {type: [string, "null"]}
+              valueBase64: {type: string, contentEncoding: base64}
+    Failure:
+      description: A receipt, alone or with the reason.
+      type: [object, string]
+      required: [receipt]
+      additionalProperties: false
+      properties:
+        receipt: {type: string}
+        error: {description: Why the job failed. The broker keeps the first 1 KiB., type: [string, "null"]}
   responses:
     Changed:
       description: This request has changed this attempt.
     Invalid:
       description: >-
-        A parameter, the transfer coding or the receipt is invalid, or the topic refuses the record.
+        A parameter, the transfer coding, the JSON or a receipt is invalid, or the topic refuses the record.
         There is no body if the request is not valid HTTP, as with a URL that is not percent-encoded.
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
     Unauthenticated:
@@ -287,7 +483,7 @@ components:
       description: The receipt's lock, group or topic is gone. A repeated accept gets this too.
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
     TooLarge:
-      description: The body exceeds 1 MiB or max.message.bytes, or the key and headers exceed 8 KiB.
+      description: A value exceeds 1 MiB or max.message.bytes, a key and headers exceed 8 KiB, or a batch exceeds its limits.
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
     TooMany:
       description: A quota is exceeded, or too many requests are in progress. Retry.

@@ -2,6 +2,7 @@ package io.minikafka.broker.api;
 
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import java.util.function.Function;
 
 /**
@@ -32,6 +33,13 @@ public sealed interface Reply<R> {
 
   static <R> Reply<R> failure(Refusal refusal) {
     return new Failure<>(refusal);
+  }
+
+  static <R> Reply<R> of(Result<R> result) {
+    return switch (result) {
+      case Result.Done<R>(R response) -> answer(response);
+      case Result.Refused<R>(Refusal why) -> failure(why);
+    };
   }
 
   static <R> Reply<R> internalError() {

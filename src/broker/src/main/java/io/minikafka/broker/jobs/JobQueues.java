@@ -10,11 +10,6 @@ import io.minikafka.broker.data.Session;
 import io.minikafka.broker.session.DataSession;
 import io.minikafka.broker.session.DataSessions;
 import io.minikafka.caller.Caller;
-import io.minikafka.group.GroupEvent;
-import io.minikafka.group.result.GroupResult;
-import io.minikafka.group.share.Acknowledgement;
-import io.minikafka.group.share.ShareRequest;
-import io.minikafka.group.share.ShareResponse;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
@@ -32,6 +27,10 @@ import java.util.random.RandomGenerator;
 public final class JobQueues {
   private static final Refusal TOPIC_GONE =
       Refusal.of(BrokerError.NOT_OWNER, "The receipt's topic does not exist any more");
+  private static final Refusal STALE =
+      Refusal.of(
+          BrokerError.NOT_OWNER,
+          "The receipt's lock has ended: it was settled, it expired, or the group was reset");
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final DataSessions sessions;
@@ -52,17 +51,15 @@ public final class JobQueues {
   }
 
   /**
-   * Locks the group's next job, and creates the group if necessary.
+   * Applies the settlements, and locks the group's next jobs with the same fsync. Creates the group
+   * if necessary. Where it may take no job, a request with settlements succeeds without jobs.
    *
    * @param thread the thread of this call, of {@code done} and of the returned action
-   * @param done receives empty if no job was available within the wait
+   * @param done receives no jobs if none was available within the wait
    * @return the action that abandons the request, without using an attempt of any job
    */
-  public <H> Runnable next(
-      Caller caller,
-      JobRequest<H> request,
-      Executor thread,
-      Consumer<Reply<Optional<Job<H>>>> done) {
+  public <H> Runnable work(
+      Caller caller, JobRequest<H> request, Executor thread, Consumer<Reply<Jobs<H>>> done) {
     DataSession session = sessions.openForRequest(caller, new RequestPeer(thread));
     var token = new UUID(random.nextLong(), random.nextLong());
     var fetch = new JobFetch<>(sessions, session, request, token, done);
@@ -71,11 +68,11 @@ public final class JobQueues {
   }
 
   /**
-   * Applies the action to the attempt that the receipt names, durably. The refusal is NOT_OWNER if
-   * that attempt is over. The future completes on any thread.
+   * Applies a settlement of any group and topic, durably. The refusal is NOT_OWNER if its attempt
+   * is over. The future completes on any thread.
    */
-  public CompletableFuture<Result<GroupResult>> settle(
-      Caller caller, Receipt receipt, Acknowledgement.Action action) {
+  public CompletableFuture<Result<Receipt>> settle(Caller caller, Settlement settlement) {
+    Receipt receipt = settlement.receipt();
     Access access = data.security().access(caller);
     Optional<String> topic = data.topics().nameOf(receipt.partition().topicId());
     Optional<Refusal> refusal =
@@ -88,23 +85,10 @@ public final class JobQueues {
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(Result.refused(refusal.get()));
     }
-    var one =
-        new ShareRequest.Settlement(receipt.partition(), receipt.offset(), receipt.token(), action);
-    var settle = new ShareRequest.Settle(List.of(one), Optional.empty());
-    return data.coordinator()
-        .ask(ticket -> new GroupEvent.Kafka(ticket, receipt.group(), settle))
-        .thenApply(result -> result.flatMap(done -> outcome((ShareResponse.Settled) done)));
-  }
-
-  private static Result<GroupResult> outcome(ShareResponse.Settled settled) {
-    if (settled.refusal().isPresent()) {
-      return Result.refused(settled.refusal().get().error(), settled.refusal().get().message());
-    }
-    return settled.attempts().getFirst() > 0
-        ? Result.done(settled)
-        : Result.refused(
-            BrokerError.NOT_OWNER,
-            "The receipt's lock has ended: it was settled, it expired, or the group was reset");
+    return new Settlements(sessions, receipt.group(), List.of(settlement))
+        .apply()
+        .thenApply(result ->
+            result.flatMap(gone -> gone.isEmpty() ? Result.done(receipt) : Result.refused(STALE)));
   }
 
   /** A session of one request has no further requests to slow down. */

@@ -1,7 +1,7 @@
 /**
  * Gives the records of a share group to workers that keep no connection, such as HTTP clients. A
- * worker takes one job at a time, and settles it with a {@link io.minikafka.broker.jobs.Receipt}.
- * Called on event loops, and never blocks.
+ * worker takes some jobs, and settles each with a {@link io.minikafka.broker.jobs.Receipt}. Called
+ * on event loops, and never blocks.
  */
 @NullMarked
 package io.minikafka.broker.jobs;

@@ -271,9 +271,9 @@ public final class RecordAccess {
   }
 
   /** Runs {@link TopicKeys#keepingDefault} on the search threads. */
-  public CompletableFuture<KeyPlacement> placeTombstone(Topic topic, byte[] key) {
+  public CompletableFuture<KeyPlacement> placeTombstones(Topic topic, List<byte[]> keys) {
     return CompletableFuture.supplyAsync(
-        () -> TopicKeys.sample(topic, false).keepingDefault(key), dependencies.executor);
+        () -> TopicKeys.sample(topic, false).keepingDefault(keys), dependencies.executor);
   }
 
   private ShownRecord shown(Caller caller, Display display, String topic) {

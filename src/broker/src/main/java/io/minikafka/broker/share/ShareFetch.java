@@ -108,6 +108,7 @@ public final class ShareFetch {
   private final Request request;
   private final ShareFormat format;
   private final Function<ShareRequest.Fetch, ShareRequest> toEvent;
+  private final Function<GroupResult, Optional<ShareResponse.Fetched>> fromResult;
   private final Consumer<Reply<Response>> done;
   private final Map<PartitionId, Refusal> acknowledgementErrors = new HashMap<>();
   private final Map<PartitionId, Refusal> fetchErrors = new HashMap<>();
@@ -126,32 +127,47 @@ public final class ShareFetch {
         request,
         new ShareFormat.KafkaBatches(encoder),
         fetch -> fetch,
+        result -> Optional.of((ShareResponse.Fetched) result),
         done);
   }
 
+  /** The part of a fetch that is specific to a worker with a token. */
+  public interface TokenWorker {
+    /** Returns the event that also joins the group. */
+    ShareRequest toEvent(ShareRequest.Fetch fetch);
+
+    /** Returns the fetch's part of that event's result, unless the event has left the fetch out. */
+    Optional<ShareResponse.Fetched> onResult(GroupResult result);
+
+    /** Sees the records of a partition's delivery, on any thread. A later call replaces them. */
+    void onRecords(PartitionId partition, List<RecordView> records);
+  }
+
   /**
-   * Joins the group, and fetches one record of the topic for a worker with a token. The delivery
-   * consists of native log entries.
+   * Fetches records of the topic for a worker with a token. A delivery consists of the native log
+   * entries of its acquired records.
    *
    * @param partitions in the order of preference. The fetch does not copy the list, so that a
    *     waiting request needs no memory for each partition.
-   * @param onRecord sees the record within those entries, on any thread. It may be called again.
    */
-  public static ShareFetch ofOneRecord(
+  public static ShareFetch ofRecords(
       ShareSession session,
       Topic topic,
       List<PartitionId> partitions,
+      int maxRecords,
       int maxWaitMs,
-      Consumer<RecordView> onRecord,
+      TokenWorker worker,
       Consumer<Reply<Response>> done) {
     session.watch(Set.of(topic.id()));
-    String name = topic.name();
+    var format =
+        new NativeRecords(session.connection.data(), topic.id(), maxRecords, worker::onRecords);
     return new ShareFetch(
         session,
         partitions,
-        new Request(Map.of(), 1, 1, maxWaitMs, false, false),
-        new ShareFormat.OneRecord(session.connection.data(), onRecord),
-        fetch -> new ShareRequest.JoinAndFetch(name, fetch),
+        new Request(Map.of(), format.maxRecords, Integer.MAX_VALUE, maxWaitMs, false, false),
+        format,
+        worker::toEvent,
+        worker::onResult,
         done);
   }
 
@@ -161,6 +177,7 @@ public final class ShareFetch {
       Request request,
       ShareFormat format,
       Function<ShareRequest.Fetch, ShareRequest> toEvent,
+      Function<GroupResult, Optional<ShareResponse.Fetched>> fromResult,
       Consumer<Reply<Response>> done) {
     this.session = session;
     this.partitions = partitions;
@@ -170,6 +187,7 @@ public final class ShareFetch {
     this.request = request;
     this.format = format;
     this.toEvent = toEvent;
+    this.fromResult = fromResult;
     this.done = done;
   }
 
@@ -260,7 +278,10 @@ public final class ShareFetch {
     ask(
         toEvent.apply(
             new ShareRequest.Fetch(session.worker, acknowledgements, demand, request.closes)),
-        result -> onFetched((ShareResponse.Fetched) result, wanted),
+        result ->
+            fromResult
+                .apply(result)
+                .ifPresentOrElse(fetched -> onFetched(fetched, wanted), this::respond),
         why -> {
           acknowledgements.keySet().forEach(id -> acknowledgementErrors.put(id, why));
           fail(wanted, why);
@@ -353,7 +374,8 @@ public final class ShareFetch {
           request.wholeBatch
               || data.topics().partition(id).filter(Partition::hasKafkaBatches).isPresent();
       positions.add(
-          new Position(locate(id), read.first, 0, read.maxBytes(wholeBatches)).upTo(read.end));
+          new Position(locate(id), read.first, 0, format.maxBytes(read, wholeBatches))
+              .upTo(read.end));
       overhead += RANGE_BYTES * (read.end - read.first);
     }
     session.owner.fetches.fetchNow(

@@ -97,16 +97,28 @@ final class ShareRead {
             all.stream().mapToInt(BatchSpan::bytes).max().orElseThrow()));
   }
 
-  /** Notes a read that found no record before offset {@code next}. */
-  void onAbsent(long next) {
+  /** Forgets the records of an earlier read, whose result the fetcher has dropped. */
+  void restart() {
     batches.clear();
+  }
+
+  /** Notes that the log was read up to offset {@code next}. */
+  void cover(long next) {
     coveredEnd = next;
   }
 
-  /** Notes a read that found a record at the first acquired offset. */
-  void onRecord(int bytes) {
-    onAbsent(first + 1);
-    batches.add(new BatchSpan(first, first + 1, bytes, true));
+  /** Notes the next native record, and returns whether the fetch has acquired it. */
+  boolean onRecord(long offset) {
+    boolean continues = !batches.isEmpty() && batches.getLast().end() == offset;
+    batches.add(
+        new BatchSpan(continues ? batches.removeLast().first() : offset, offset + 1, 0, true));
+    coveredEnd = offset + 1;
+    for (DeliveredRange range : acquired) {
+      if (offset < range.end()) {
+        return offset >= range.first();
+      }
+    }
+    return false;
   }
 
   /** Records the result. The fetcher may have dropped the batches that {@link #scan} saw. */

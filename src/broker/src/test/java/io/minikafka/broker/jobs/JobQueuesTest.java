@@ -1,6 +1,7 @@
 package io.minikafka.broker.jobs;
 
 import static io.minikafka.group.share.Acknowledgement.Action.FINISH;
+import static io.minikafka.group.share.Acknowledgement.Action.RELEASE;
 import static io.minikafka.group.share.Acknowledgement.Action.RENEW;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,21 +12,26 @@ import io.minikafka.broker.Entries;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.jobs.JobsRig.Request;
 import io.minikafka.broker.jobs.JobsRig.Taken;
+import io.minikafka.broker.jobs.JobsRig.Worked;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.result.GroupDescription.MemberView;
 import io.minikafka.group.share.Acknowledgement;
+import io.minikafka.group.share.Acknowledgement.Action;
 import io.minikafka.group.share.ShareRequest;
 import io.minikafka.group.share.Worker;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -108,6 +114,86 @@ class JobQueuesTest {
     rig.next(100);
     rig.advanceMs(100);
     assertEquals(end, offsetsLogEnd());
+  }
+
+  @Test
+  void settlingAndTakingShareOneWrite() {
+    rig.send(0, "a", "b", "c", "d");
+    List<Taken> first = worked(rig.work(2)).jobs();
+    long end = offsetsLogEnd();
+
+    Worked second = worked(rig.work(2, as(FINISH, first.get(1)), as(FINISH, first.get(0))));
+    assertEquals(List.of("c#1", "d#1"), second.names());
+    assertEquals(end + 1, offsetsLogEnd());
+    assertEquals(
+        new Worked(List.of(), List.of(first.get(0).receipt())),
+        worked(rig.work(2, as(FINISH, first.get(0)), as(FINISH, second.jobs().get(0)))));
+  }
+
+  @Test
+  void takesRetriesAroundTheJobsOfOthersFromAllPartitions() {
+    rig.send(0, "a", "b", "c");
+    List<Taken> held = worked(rig.work(3)).jobs();
+    rig.send(0, "d");
+    rig.send(1, "e");
+
+    Worked next = worked(rig.work(9, as(RELEASE, held.get(0)), as(RELEASE, held.get(2))));
+    assertEquals(List.of("a#2", "c#2", "d#1", "e#1"), next.names().stream().sorted().toList());
+    assertEquals(BrokerError.NONE, rig.settle(held.get(1).receipt(), FINISH));
+  }
+
+  @Test
+  void settlesReceiptsThatAreFarApart() {
+    rig.send(0, Collections.nCopies(1_600, "job").toArray(String[]::new));
+    List<Taken> held = new ArrayList<>();
+    IntStream.range(0, 4).forEach(_ -> held.addAll(worked(rig.work(400)).jobs()));
+
+    Settlement[] ends = {as(FINISH, held.getLast()), as(FINISH, held.getFirst())};
+    assertEquals(List.of(), worked(rig.work(0, ends)).gone());
+    assertEquals(Map.of(rig.partition(0), 1_598L), rig.describe().orElseThrow().inFlight());
+  }
+
+  @Test
+  void refusedRenewalLeavesTheOtherReceiptsAppliedAndTakesNothing() {
+    rig.configure(GroupConfigKey.SHARE_RENEW_ACKNOWLEDGE_ENABLE, false);
+    rig.send(0, "a", "b", "c");
+    List<Taken> held = worked(rig.work(2)).jobs();
+
+    assertEquals(
+        BrokerError.NOT_POSSIBLE,
+        rig.work(1, as(Action.RENEW, held.get(0)), as(FINISH, held.get(1))).error());
+    assertEquals(Map.of(rig.partition(0), 1L), rig.describe().orElseThrow().inFlight());
+  }
+
+  @Test
+  void receiptsOfADeletedTopicAreGone() throws Exception {
+    rig.send(0, "old");
+    Taken old = rig.take().orElseThrow();
+    rig.recreateTopic();
+
+    assertEquals(List.of(old.receipt()), worked(rig.work(1, as(FINISH, old))).gone());
+  }
+
+  @Test
+  void settlementThatTheCoordinatorDidNotApplyIsAnError() throws Exception {
+    rig.send(0, "job");
+    Taken job = rig.take().orElseThrow();
+    rig.data.coordinator().stop().get();
+
+    for (int max = 0; max < 2; max++) {
+      assertEquals(BrokerError.SHUTTING_DOWN, rig.work(max, as(FINISH, job)).error());
+    }
+  }
+
+  private static Settlement as(Action action, Taken job) {
+    return new Settlement(job.receipt(), action, "");
+  }
+
+  private static Worked worked(Reply<Worked> reply) {
+    if (reply instanceof Reply.Answer<Worked>(Worked worked)) {
+      return worked;
+    }
+    throw new AssertionError(reply);
   }
 
   @Test

@@ -14,7 +14,7 @@ import io.minikafka.broker.TestDataPlane;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.DataPlane;
-import io.minikafka.broker.records.scan.RawRecord;
+import io.minikafka.broker.fetch.FetchedRecords;
 import io.minikafka.broker.session.DataSessions;
 import io.minikafka.caller.Caller;
 import io.minikafka.coordinator.Coordinator;
@@ -28,6 +28,7 @@ import io.minikafka.group.result.GroupDescription;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.share.Acknowledgement.Action;
 import io.minikafka.partition.FlushPolicy;
+import io.minikafka.record.RecordView;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
@@ -137,11 +138,32 @@ final class JobsRig implements AutoCloseable {
     var reply = new CompletableFuture<Reply<Optional<Taken>>>();
     return new Request(
         reply,
-        queues.next(
+        queues.work(
             CALLER,
-            new JobRequest<>("g", "t", waitMs, RawRecord::timestamp),
+            new JobRequest<>("g", "t", List.of(), 1, waitMs, RecordView::timestamp),
             thread,
-            result -> reply.complete(result.map(job -> job.map(JobsRig::read)))));
+            result -> reply.complete(result.map(jobs -> read(jobs).stream().findFirst()))));
+  }
+
+  /** The jobs that were taken, and the receipts that were gone. */
+  record Worked(List<Taken> jobs, List<Receipt> gone) {
+    /** VALUE#ATTEMPT of each job. */
+    List<String> names() {
+      return jobs.stream().map(job -> job.value + "#" + job.attempt).toList();
+    }
+  }
+
+  /** Settles and takes, with a wait of a minute that only a request without settlements uses. */
+  Reply<Worked> work(int max, Settlement... settlements) {
+    var reply = new CompletableFuture<Reply<Worked>>();
+    var _ =
+        queues.work(
+            CALLER,
+            new JobRequest<>("g", "t", List.of(settlements), max, 60_000, RecordView::timestamp),
+            thread,
+            result -> reply.complete(result.map(jobs -> new Worked(read(jobs), jobs.gone()))));
+    advanceMs(0);
+    return reply.resultNow();
   }
 
   Request next(long waitMs) {
@@ -154,17 +176,28 @@ final class JobsRig implements AutoCloseable {
     return next(0).job();
   }
 
-  private static Taken read(Job<?> job) {
-    JobValue value = job.value();
-    return new Taken(
-        Receipt.parse(job.receipt().text()).orElseThrow(),
-        job.attempt(),
-        UTF_8.decode(Entries.take(value.entries()).slice(value.at(), value.length())).toString(),
-        job.giveBack());
+  private static List<Taken> read(Jobs<?> jobs) {
+    List<Taken> taken =
+        jobs.taken().stream()
+            .map(job ->
+                new Taken(
+                    Receipt.parse(job.receipt().text()).orElseThrow(),
+                    job.attempt(),
+                    text(job.value()),
+                    jobs.giveBack()))
+            .toList();
+    jobs.release();
+    return taken;
+  }
+
+  private static String text(JobBytes value) {
+    return UTF_8
+        .decode(FetchedRecords.content(value.entries()).slice(value.at(), value.length()))
+        .toString();
   }
 
   BrokerError settle(Receipt receipt, Action action) {
-    return error(queues.settle(CALLER, receipt, action).resultNow());
+    return error(queues.settle(CALLER, new Settlement(receipt, action, "")).resultNow());
   }
 
   static BrokerError error(Result<?> result) {

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.minikafka.TopicPartition;
 import io.minikafka.admin.v1.PartitionOffset;
-import io.minikafka.cli.output.Json;
+import io.minikafka.recordjson.RecordJsonReader;
 import io.minikafka.text.Spelling;
 import io.minikafka.text.TextInput;
 import java.io.IOException;
@@ -148,7 +148,7 @@ final class OffsetFile {
       }
     } catch (JsonProcessingException e) {
       String line = e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
-      throw new IOException("%s%s: %s".formatted(name, line, Json.problem(e)), e);
+      throw new IOException("%s%s: %s".formatted(name, line, RecordJsonReader.problem(e)), e);
     } catch (IllegalArgumentException e) {
       throw new IOException(name + ": " + e.getMessage(), e);
     }

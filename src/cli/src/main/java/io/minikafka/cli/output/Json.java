@@ -2,7 +2,6 @@ package io.minikafka.cli.output;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
 import java.io.OutputStream;
 
@@ -17,14 +16,6 @@ public final class Json {
   }
 
   private Json() {}
-
-  /** Describes a syntax error, without Jackson's advice to programmers. */
-  public static String problem(JsonProcessingException e) {
-    return "invalid JSON: "
-        + e.getOriginalMessage()
-            .replaceFirst(
-                "(?s)( \\((start marker|for \\w+ starting|not recognized)|: enable `).*", "");
-  }
 
   /** One object and a line feed. */
   public static void line(OutputStream out, Body body) throws IOException {

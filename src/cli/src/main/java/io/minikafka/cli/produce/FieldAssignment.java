@@ -8,7 +8,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
-import io.minikafka.cli.output.Json;
+import io.minikafka.recordjson.RecordJsonReader;
 import java.io.IOException;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -64,7 +64,7 @@ record FieldAssignment(String field, JsonPointer path, String json) {
         throw new IOException("the value is not one JSON value");
       }
     } catch (JsonProcessingException e) {
-      throw new IOException("the value is " + Json.problem(e), e);
+      throw new IOException("the value is " + RecordJsonReader.problem(e), e);
     }
   }
 

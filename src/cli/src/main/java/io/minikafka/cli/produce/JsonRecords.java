@@ -1,31 +1,23 @@
 package io.minikafka.cli.produce;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
-import io.minikafka.cli.output.Json;
 import io.minikafka.cli.recordjson.RecordJson;
 import io.minikafka.cli.recordjson.RecordTime;
 import io.minikafka.client.ProducerRecord;
-import io.minikafka.codec.Bytes;
 import io.minikafka.record.Entry;
 import io.minikafka.record.Header;
+import io.minikafka.recordjson.RecordJsonReader;
 import io.minikafka.text.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.StringWriter;
 import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * array, as jq writes them. Unknown fields are errors, so that a typing mistake cannot drop a key
  * or turn a record into a tombstone. One thread.
  */
-final class JsonRecords {
+final class JsonRecords extends RecordJsonReader {
   private static final JsonFactory FACTORY =
       JsonFactory.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -47,23 +39,11 @@ final class JsonRecords {
   /** The years 2001 to 2286 as seconds, or January to April 1970 as milliseconds. */
   private static final int EPOCH_SECONDS_DIGITS = 10;
 
-  private final JsonParser json;
   private final LineRecords records;
   private final @Nullable Integer partitionCount;
   private final @Nullable Consumer<String> onDecodedValue;
   private Consumer<WaitingJobSink.Origin> onOrigin = _ -> {};
   private boolean isFirst = true;
-
-  /** A key or value, which the input has as text, as base64, as null or not at all. */
-  private static final class BytesField {
-    final String name;
-    boolean isPresent;
-    byte @Nullable [] bytes;
-
-    BytesField(String name) {
-      this.name = name;
-    }
-  }
 
   /**
    * Blocks until the input begins.
@@ -78,7 +58,7 @@ final class JsonRecords {
       @Nullable Integer partitionCount,
       @Nullable Consumer<String> onDecodedValue)
       throws IOException {
-    this.json = FACTORY.createParser(TextInput.asUtf8(in));
+    super(FACTORY.createParser(TextInput.asUtf8(in)), Entry.MAX_PAYLOAD_BYTES);
     this.records = records;
     this.partitionCount = partitionCount;
     this.onDecodedValue = onDecodedValue;
@@ -99,7 +79,7 @@ final class JsonRecords {
       }
       return token == null ? null : readRecord();
     } catch (JsonProcessingException e) {
-      throw invalid(Json.problem(e));
+      throw invalid(problem(e));
     }
   }
 
@@ -213,87 +193,6 @@ final class JsonRecords {
     return number.longValueExact();
   }
 
-  private List<Header> readHeaders() throws IOException {
-    String shape = "headers must be an array of {\"key\":...,\"value\":...}";
-    expect(JsonToken.START_ARRAY, shape);
-    List<Header> headers = new ArrayList<>();
-    while (json.nextToken() != JsonToken.END_ARRAY) {
-      expect(JsonToken.START_OBJECT, shape);
-      var key = new BytesField("key");
-      var value = new BytesField("value");
-      for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
-        json.nextToken();
-        switch (field) {
-          case "key" -> readBytes(field, key);
-          case "value", "valueBase64" -> readBytes(field, value);
-          default -> throw invalid(shape);
-        }
-      }
-      if (key.bytes == null) {
-        throw invalid(shape);
-      }
-      headers.add(
-          new Header(
-              new String(key.bytes, UTF_8), Optional.ofNullable(value.bytes).map(Bytes::of)));
-    }
-    return headers;
-  }
-
-  /** Reads the current field, which is the target's name with or without the suffix Base64. */
-  private void readBytes(String field, BytesField target) throws IOException {
-    target.isPresent = true;
-    if (json.hasToken(JsonToken.VALUE_NULL)) {
-      return;
-    }
-    boolean isText = field.equals(target.name);
-    boolean nested = isText && json.currentToken().isStructStart();
-    if (!nested && !json.hasToken(JsonToken.VALUE_STRING)) {
-      String others = isText ? ", an object, an array" : "";
-      throw notARecord(field + " must be a string" + others + " or null");
-    }
-    String text = nested ? readNested(field) : json.getText();
-    byte[] bytes = isText ? encodeUtf8(field, text) : decodeBase64(field, text);
-    if (target.bytes != null) {
-      throw invalid("specify %s or %sBase64, not both".formatted(target.name, target.name));
-    }
-    target.bytes = bytes;
-  }
-
-  private byte[] encodeUtf8(String field, String text) throws IOException {
-    byte[] bytes = text.getBytes(UTF_8);
-    // A lone surrogate has become '?'. Decoding again is faster than looking at each character.
-    if (!new String(bytes, UTF_8).equals(text)) {
-      throw invalid(field + " is not valid Unicode");
-    }
-    return bytes;
-  }
-
-  private byte[] decodeBase64(String field, String text) throws IOException {
-    try {
-      return Base64.getDecoder().decode(text);
-    } catch (IllegalArgumentException e) {
-      throw invalid(field + " is not valid base64");
-    }
-  }
-
-  /** Copies an object or array without its white space. Numbers keep their digits. */
-  private String readNested(String field) throws IOException {
-    var text = new StringWriter();
-    try (JsonGenerator out = FACTORY.createGenerator(text)) {
-      do {
-        if (json.currentToken().isNumeric()) {
-          out.writeNumber(json.getText());
-        } else {
-          out.copyCurrentEvent(json);
-        }
-        if (text.getBuffer().length() > Entry.MAX_PAYLOAD_BYTES) {
-          throw invalid(field + " exceeds 16 MiB");
-        }
-      } while (!out.getOutputContext().inRoot() && json.nextToken() != null);
-    }
-    return text.toString();
-  }
-
   private static boolean isDigits(String text, int maxLength) {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) < '0' || text.charAt(i) > '9') {
@@ -303,19 +202,15 @@ final class JsonRecords {
     return !text.isEmpty() && text.length() <= maxLength;
   }
 
-  private void expect(JsonToken token, String problem) throws IOException {
-    if (!json.hasToken(token)) {
-      throw notARecord(problem);
-    }
-  }
-
   /** If the first object is not a record, the input is probably plain JSON values. */
-  private IOException notARecord(String problem) {
+  @Override
+  protected IOException notARecord(String problem) {
     return invalid(
         isFirst ? problem + ". To send each line as a value, leave out --input json" : problem);
   }
 
-  private IOException invalid(String problem) {
+  @Override
+  protected IOException invalid(String problem) {
     return new IOException("line %d: %s".formatted(line(), problem));
   }
 

@@ -19,20 +19,32 @@ public final class JobPaths {
 
   /** Responds with an error, and discards the body so that the connection stays usable. */
   public static void refuse(RoutingContext routing, int status, String message) {
+    refuse(routing, status, message, "");
+  }
+
+  /**
+   * @param moreFields JSON that follows the message, with a comma before each field
+   */
+  public static void refuse(RoutingContext routing, int status, String message, String moreFields) {
     HttpServerResponse response = routing.response();
     if ((status == 429 || status == 503) && !response.headers().contains("Retry-After")) {
       response.putHeader("Retry-After", "1");
     }
-    var json = new StringBuilder("{\"message\":\"");
-    JsonStringEncoder.getInstance().quoteAsString(message, json);
     response
         .setStatusCode(status)
         .putHeader("Content-Type", "application/json")
         .putHeader("X-Content-Type-Options", "nosniff")
         .putHeader("Cache-Control", "no-store")
-        .end(json.append("\"}").toString());
+        .end("{\"message\":" + quote(message) + moreFields + "}");
     if (!routing.request().isEnded()) {
       routing.request().handler(null).resume();
     }
+  }
+
+  /** Returns a JSON string. */
+  public static String quote(String text) {
+    var json = new StringBuilder("\"");
+    JsonStringEncoder.getInstance().quoteAsString(text, json);
+    return json.append('"').toString();
   }
 }

@@ -73,7 +73,7 @@ final class JobCall extends HttpCall<JobError> {
     caller = who;
     parameters =
         new Parameters(Objects.requireNonNullElse(request().query(), ""), route.parameters());
-    if (route != JobRoute.SEND) {
+    if (!route.readsBody()) {
       // The request timeout runs until the body has been read.
       resumeBody();
     }
@@ -141,6 +141,18 @@ final class JobCall extends HttpCall<JobError> {
     }
   }
 
+  /** The body's length, or -1 if the client does not announce it. */
+  long bodyLength() {
+    String length = request().getHeader("content-length");
+    if (length != null) {
+      return Long.parseLong(length);
+    }
+    boolean streamed =
+        request().version() == HttpVersion.HTTP_2
+            || request().headers().contains("transfer-encoding");
+    return streamed ? -1 : 0;
+  }
+
   /** Lets the client send its body, which is discarded unless the request has a handler. */
   void resumeBody() {
     if (awaitsContinue()) {
@@ -171,6 +183,7 @@ final class JobCall extends HttpCall<JobError> {
     if ((awaitsContinue() || error.status() == 408) && request().version() != HttpVersion.HTTP_2) {
       response().putHeader("Connection", "close");
     }
-    JobPaths.refuse(routing, error.status(), String.valueOf(error.getMessage()));
+    JobPaths.refuse(
+        routing, error.status(), String.valueOf(error.getMessage()), error.moreFields());
   }
 }

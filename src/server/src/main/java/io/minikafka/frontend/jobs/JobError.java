@@ -8,10 +8,25 @@ final class JobError extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final int status;
+  private final String moreFields;
 
   JobError(int status, String message) {
+    this(status, message, "");
+  }
+
+  /**
+   * @param moreFields JSON for the error's body, with a comma before each field
+   */
+  JobError(int status, String message, String moreFields) {
     super(message, null, false, false);
     this.status = status;
+    this.moreFields = moreFields;
+  }
+
+  /** Names the job of a batch that is at fault. */
+  JobError inJob(int index) {
+    return new JobError(
+        status, "jobs[%d]: %s".formatted(index, getMessage()), ",\"index\":" + index);
   }
 
   static JobError badRequest(String message) {
@@ -45,6 +60,10 @@ final class JobError extends RuntimeException {
       case Result.Done<T>(T value) -> value;
       case Result.Refused<T>(Refusal refusal) -> throw of(refusal);
     };
+  }
+
+  String moreFields() {
+    return moreFields;
   }
 
   int status() {

@@ -101,6 +101,17 @@ final class JobHeaders {
         && !LOGIN.matcher(value).matches();
   }
 
+  /** Measures the key and headers as in a response, so that a worker gets all that was sent. */
+  static void checkSize(RawRecord record) {
+    ByteBuffer value = record.value();
+    long bytes = record.entryBytes() - (value == null ? 0 : value.remaining());
+    // Percent-encoding at most triples a field.
+    if (bytes > MAX_BYTES / 3 && ofRecord(record).contains(TRUNCATED)) {
+      throw new JobError(
+          413, "The key and headers exceed %d bytes when percent-encoded".formatted(MAX_BYTES));
+    }
+  }
+
   /** Returns the response headers that describe a record: all but those of its delivery. */
   static MultiMap ofRecord(RawRecord record) {
     MultiMap http = MultiMap.caseInsensitiveMultiMap();

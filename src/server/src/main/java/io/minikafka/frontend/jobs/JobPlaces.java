@@ -27,6 +27,12 @@ final class JobPlaces {
   static final String FULL =
       "Too many requests are in progress; retry, or raise minikafka.http.max-connections";
 
+  enum Priority {
+    RECEIPT,
+    WORKER,
+    SENDER
+  }
+
   private final int places;
   private final int maxWithLogins;
   final int maxWaiting;
@@ -63,12 +69,12 @@ final class JobPlaces {
    * before senders, so that a flood of jobs cannot stop the queue from draining. For the same
    * reason, only receipts end the waits in the last quarter of the places.
    */
-  private boolean makeRoom(JobRoute route) {
+  private boolean makeRoom(Priority priority) {
     int rank =
-        switch (route) {
-          case SEND -> 2;
-          case NEXT -> 1;
-          default -> 0;
+        switch (priority) {
+          case RECEIPT -> 0;
+          case WORKER -> 1;
+          case SENDER -> 2;
         };
     return used < places - rank * (places / 32)
         || (waiting > (rank == 0 ? 0 : places / 4) && endWaitOfGroupAbove(0));
@@ -98,11 +104,11 @@ final class JobPlaces {
       this.call = call;
     }
 
-    /** Takes the place after the login, or refuses the call. */
-    void take() {
+    /** Takes the place after the login, or refuses the call. It can be taken again. */
+    void take(Priority priority) {
       synchronized (JobPlaces.this) {
-        stopWaiting();
-        if (!makeRoom(call.route())) {
+        leave();
+        if (!makeRoom(priority)) {
           throw new JobError(429, FULL);
         }
         taken = true;

@@ -10,7 +10,9 @@ import java.util.stream.IntStream;
 @SuppressWarnings("ImmutableEnumChecker") // The lists are unmodifiable.
 enum JobRoute {
   SEND("/v1/topics/{topic}/records", "key", "at", "null", "header"),
+  BATCH("/v1/topics/{topic}/batch"),
   NEXT("/v1/groups/{group}/topics/{topic}/next", "wait"),
+  WORK("/v1/groups/{group}/topics/{topic}/work", "max", "wait"),
   ACCEPT("/v1/receipts/{receipt}/accept"),
   RELEASE("/v1/receipts/{receipt}/release"),
   REJECT("/v1/receipts/{receipt}/reject"),
@@ -44,6 +46,13 @@ enum JobRoute {
 
   private static List<String> segments(String path) {
     return List.of(path.split("/", -1));
+  }
+
+  boolean readsBody() {
+    return switch (this) {
+      case SEND, BATCH, WORK, RELEASE, REJECT -> true;
+      case NEXT, ACCEPT, RENEW, RETURN -> false;
+    };
   }
 
   String template() {

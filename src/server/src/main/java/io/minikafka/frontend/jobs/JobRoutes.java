@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.frontend.http.JobPaths;
+import io.minikafka.frontend.jobs.JobPlaces.Priority;
 import io.minikafka.group.share.Acknowledgement.Action;
 import io.minikafka.net.http.CallMemory;
 import io.minikafka.net.http.HttpSettings;
@@ -22,14 +23,16 @@ public final class JobRoutes {
   private final BrokerAccess broker;
   private final SendHandler send;
   private final JobPlaces places;
-  private final NextHandler next;
+  private final WorkHandler work;
 
   public JobRoutes(
       BrokerAccess broker, HttpSettings settings, CallMemory memory, InstantSource clock) {
     this.broker = broker;
-    this.send = new SendHandler(settings, clock);
+    // The client should get an error before the port closes its connection.
+    long bodyTimeoutMs = Math.max(1, settings.requestTimeoutMs() * 4 / 5);
+    this.send = new SendHandler(bodyTimeoutMs, clock);
     this.places = new JobPlaces(settings, memory);
-    this.next = new NextHandler(places.maxWaiting);
+    this.work = new WorkHandler(places.maxWaiting, bodyTimeoutMs, memory);
   }
 
   public void install(Router router) {
@@ -76,10 +79,18 @@ public final class JobRoutes {
   }
 
   private void handle(JobCall call, JobPlaces.Place place) {
-    place.take();
+    place.take(
+        switch (call.route()) {
+          case SEND, BATCH -> Priority.SENDER;
+          case NEXT -> Priority.WORKER;
+          case WORK -> WorkHandler.maySettle(call) ? Priority.RECEIPT : Priority.WORKER;
+          case ACCEPT, RELEASE, REJECT, RENEW, RETURN -> Priority.RECEIPT;
+        });
     switch (call.route()) {
-      case SEND -> send.handle(call);
-      case NEXT -> next.handle(call, place);
+      case SEND -> send.sendOne(call);
+      case BATCH -> send.sendBatch(call);
+      case NEXT -> work.next(call, place);
+      case WORK -> work.work(call, place);
       case ACCEPT -> ReceiptHandler.handle(call, Action.FINISH);
       case RELEASE -> ReceiptHandler.handle(call, Action.RELEASE);
       case REJECT -> ReceiptHandler.handle(call, Action.REJECT);

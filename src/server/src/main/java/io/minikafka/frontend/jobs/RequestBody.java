@@ -1,27 +1,24 @@
 package io.minikafka.frontend.jobs;
 
-import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.net.SlowFrameTimer;
 import io.minikafka.net.SpooledFrame;
 import io.minikafka.net.http.HttpLimits;
 import io.minikafka.net.memory.NetMemory;
 import io.minikafka.net.memory.Reservation;
-import io.minikafka.record.BatchCheck;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpVersion;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SegmentAllocator;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory of one send, outside the heap: first its body, then its batch. It shares {@link
+ * The memory of one request, outside the heap: first its body, then its records. It shares {@link
  * NetMemory} and the spool with the frames of the data port. Runs on the call's event loop.
  *
  * <ol>
@@ -38,8 +35,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A body that finds free memory never touches the disk.
  */
 final class RequestBody {
-  static final int MAX_BYTES = 1 << 20;
-
   /**
    * Each paused body can exceed the memory limit by one read. The limit is at most a quarter of the
    * direct memory, so a body is refused only at this multiple of it.
@@ -53,6 +48,7 @@ final class RequestBody {
 
   private final JobCall call;
   private final NetMemory memory;
+  private final int maxBytes;
   private final long otherBytes;
   private final long arrival;
 
@@ -74,9 +70,13 @@ final class RequestBody {
   private @Nullable Reservation reservation;
 
   private boolean granted;
+  private boolean released;
 
-  /** The whole body, and later its batch. The reservation covers it. */
+  /** The whole body, and later its records. */
   private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
+
+  /** What the records need beyond the reservation. It is counted too. */
+  private long excessBytes;
 
   private CompletableFuture<?> inUse = CompletableFuture.completedFuture(null);
   private Runnable onRead = () -> {};
@@ -84,28 +84,19 @@ final class RequestBody {
   /**
    * @param otherBytes the size of the record without its value
    */
-  RequestBody(JobCall call, long otherBytes) {
+  RequestBody(JobCall call, int maxBytes, long otherBytes) {
     this.call = call;
     this.memory = call.memory();
+    this.maxBytes = maxBytes;
     this.otherBytes = otherBytes;
     this.arrival = memory.nextArrival();
-    this.length = announcedLength(call.request());
+    this.length = call.bodyLength();
     checkLength(length);
   }
 
-  private static long announcedLength(HttpServerRequest request) {
-    String length = request.getHeader("content-length");
-    if (length != null) {
-      return Long.parseLong(length);
-    }
-    boolean streamed =
-        request.version() == HttpVersion.HTTP_2 || request.headers().contains("transfer-encoding");
-    return streamed ? -1 : 0;
-  }
-
-  private static void checkLength(long length) {
-    if (length > MAX_BYTES) {
-      throw new JobError(413, "The body exceeds the limit of %d bytes".formatted(MAX_BYTES));
+  private void checkLength(long length) {
+    if (length > maxBytes) {
+      throw new JobError(413, "The body exceeds the limit of %d bytes".formatted(maxBytes));
     }
   }
 
@@ -151,7 +142,7 @@ final class RequestBody {
     int had = tail.capacity();
     int needed = tail.readableBytes() + more.readableBytes();
     if (needed > had) {
-      long toCome = Math.max(0, (length < 0 ? MAX_BYTES : length) - receivedBytes);
+      long toCome = Math.max(0, (length < 0 ? maxBytes : length) - receivedBytes);
       int capacity = paused ? needed : Math.clamp(2L * had, needed, needed + (int) toCome);
       tail = had == 0 ? allocate(capacity) : tail.capacity(capacity);
       memory.addToFrames(capacity - had);
@@ -181,7 +172,7 @@ final class RequestBody {
     ByteBuf part = tail;
     tail = Unpooled.EMPTY_BUFFER;
     writing = true;
-    spooled = spooled == null ? call.newSpooledFrame(MAX_BYTES) : spooled;
+    spooled = spooled == null ? call.newSpooledFrame(maxBytes) : spooled;
     spooled.append(
         part,
         succeeded -> {
@@ -286,22 +277,22 @@ final class RequestBody {
                 .formatted(timeoutMs));
   }
 
-  /** Encodes the record, whose value is this body, and frees the body. */
-  BatchCheck replaceWithBatch(RawRecord record) {
-    ByteBuf body = bytes.retain();
+  /** Lends zeroed memory for the records, and frees the body once they are encoded. */
+  void replaceWithRecords(int size, Consumer<SegmentAllocator> encode) {
+    ByteBuf body = bytes;
+    bytes = allocate(size).writeZero(size);
+    excessBytes = Math.max(0, size - otherBytes - receivedBytes);
+    memory.addToFrames(excessBytes);
     try {
-      return record.toBatch((size, _) -> {
-        ByteBuf batch = allocate((int) size);
-        bytes.release();
-        bytes = batch.writeZero((int) size);
-        return MemorySegment.ofBuffer(bytes.nioBuffer());
-      });
+      encode.accept(SegmentAllocator.slicingAllocator(MemorySegment.ofBuffer(bytes.nioBuffer())));
     } finally {
       body.release();
     }
   }
 
-  /** The partition owns the batch until its append has ended, even if the client disconnects. */
+  /**
+   * The partitions own the records until their appends have ended, even if the client disconnects.
+   */
   void keepUntil(CompletableFuture<?> appended) {
     inUse = appended;
   }
@@ -326,10 +317,13 @@ final class RequestBody {
     }
   }
 
-  /** Any thread. */
-  private void release() {
+  /** Frees the complete body, at the latest when the call ends. One thread at a time. */
+  void release() {
     bytes.release();
-    if (reservation != null) {
+    bytes = Unpooled.EMPTY_BUFFER;
+    if (reservation != null && !released) {
+      released = true;
+      memory.release(excessBytes);
       memory.cancel(reservation);
     }
   }

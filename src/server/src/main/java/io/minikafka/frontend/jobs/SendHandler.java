@@ -7,67 +7,78 @@ import io.minikafka.broker.records.keys.KeyPlacement;
 import io.minikafka.broker.records.keys.TopicKeys;
 import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.codec.Bytes;
-import io.minikafka.net.http.HttpSettings;
+import io.minikafka.frontend.http.JobPaths;
 import io.minikafka.partition.Durability;
-import io.minikafka.record.Header;
+import io.minikafka.record.BatchMarker;
 import io.minikafka.result.Refusal;
 import io.minikafka.security.acl.Operation;
 import io.minikafka.security.acl.ResourceType;
 import io.minikafka.security.quota.Throttle;
 import io.minikafka.text.Times;
 import io.minikafka.topic.Topic;
+import java.lang.foreign.SegmentAllocator;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.StringJoiner;
 import java.util.regex.Pattern;
 
 /**
- * Appends a request's body as one record, and responds when it is fsynced. All that can be checked
- * without the body is checked first, so a refused request takes no memory.
+ * Appends a request's body as one record or as a batch of jobs, and responds when all is fsynced.
+ * All that can be checked without the body is checked first, so a refused request takes no memory.
  */
 final class SendHandler {
   /** The unescaped plus sign of a delay or a UTC offset, which form decoding turns into a space. */
   private static final Pattern LOST_PLUS = Pattern.compile("(^|:[\\d.]+) (?=\\d)");
 
+  private static final KeyPlacement DEFAULT_KEYS = KeyPlacement.always(TopicKeys.DEFAULT);
+
   private final long bodyTimeoutMs;
   private final InstantSource clock;
 
-  SendHandler(HttpSettings settings, InstantSource clock) {
-    // The client should get an error before the port closes its connection.
-    this.bodyTimeoutMs = Math.max(1, settings.requestTimeoutMs() * 4 / 5);
+  SendHandler(long bodyTimeoutMs, InstantSource clock) {
+    this.bodyTimeoutMs = bodyTimeoutMs;
     this.clock = clock;
   }
 
-  void handle(JobCall call) {
-    KeyPlacement keys = KeyPlacement.always(TopicKeys.DEFAULT);
-    Topic topic = begin(call, keys).topic();
-    RawRecord head = withoutValue(call);
-    ByteBuffer key = head.key();
-    if (isNull(call.parameters()) && key != null && topic.partitions().size() > 1) {
-      call.await(
-          call.records().placeTombstone(topic, Bytes.of(key).toArray()),
-          checked -> read(call, head, checked));
-    } else {
-      read(call, head, keys);
-    }
-  }
-
-  private void read(JobCall call, RawRecord head, KeyPlacement keys) {
-    boolean isNull = isNull(call.parameters());
-    var body = new RequestBody(call, head.entryBytes());
+  void sendOne(JobCall call) {
+    Parameters parameters = call.parameters();
+    Topic topic = begin(call, DEFAULT_KEYS).topic();
+    Optional<String> at = parameters.text("at");
+    long timestamp = timestamp(topic, at);
+    ByteBuffer key = parameters.bytes("key").map(Bytes::buffer).orElse(null);
+    var headers =
+        RawRecord.Headers.of(
+            JobHeaders.ofRequest(call.request().headers(), parameters.texts("header")));
+    var head = new RawRecord(timestamp, key, null, headers);
+    JobHeaders.checkSize(head);
+    boolean isNull = isNull(parameters);
+    var body =
+        new RequestBody(call, JobsReader.MAX_VALUE_BYTES, BatchMarker.BYTES + head.entryBytes());
     body.read(
         bodyTimeoutMs,
         value -> {
           if (isNull && value.hasRemaining()) {
             throw JobError.badRequest("A request with null=true must have no body");
           }
-          var record =
-              new RawRecord(head.timestamp(), head.key(), isNull ? null : value, head.headers());
-          // The login, the ACLs or the topic may have changed while the body arrived.
-          append(call, begin(call, keys), record, body);
+          if (!isNull && !value.hasRemaining() && at.isEmpty() && isSchedule(topic)) {
+            throw JobError.badRequest(
+                "An empty body is a job that runs now; add null=true to cancel the job, or 'at' to send it");
+          }
+          var record = new RawRecord(timestamp, key, isNull ? null : value, headers);
+          place(call, topic, List.of(record), body);
         });
+  }
+
+  void sendBatch(JobCall call) {
+    Topic topic = begin(call, DEFAULT_KEYS).topic();
+    var body = new RequestBody(call, JobsReader.MAX_BODY_BYTES, 0);
+    body.read(
+        bodyTimeoutMs,
+        json -> place(call, topic, JobsReader.jobs(json, at -> timestamp(topic, at)), body));
   }
 
   private static RecordAppender begin(JobCall call, KeyPlacement keys) {
@@ -77,46 +88,24 @@ final class SendHandler {
     // Unlike the appender's refusal, this one has a Retry-After header.
     call.checkQuota(quota, "produce");
     var to = new Destination(name, OptionalInt.empty(), keys, false, quota);
-    var appender = JobError.orThrow(RecordAppender.begin(call.data().locator(), call.caller(), to));
-    if (hasDueTime(call) && !isSchedule(appender.topic())) {
-      throw JobError.badRequest(
-          "Topic '%s' is not a schedule, so it would deliver the job at once; 'at' needs a topic with schedule.target.topic"
-              .formatted(name));
-    }
-    return appender;
-  }
-
-  private static boolean hasDueTime(JobCall call) {
-    return call.parameters().bytes("at").isPresent();
+    return JobError.orThrow(RecordAppender.begin(call.data().locator(), call.caller(), to));
   }
 
   private static boolean isSchedule(Topic topic) {
     return topic.partitions().getFirst().settings().timestamps().dueTimes();
   }
 
-  private RawRecord withoutValue(JobCall call) {
-    Parameters parameters = call.parameters();
-    List<Header> headers =
-        JobHeaders.ofRequest(call.request().headers(), parameters.texts("header"));
-    var record =
-        new RawRecord(
-            parameters.text("at").map(this::dueTimestamp).orElseGet(clock::millis),
-            parameters.bytes("key").map(Bytes::buffer).orElse(null),
-            null,
-            RawRecord.Headers.of(headers));
-    // Measured as in a response, so that a worker gets all that was sent.
-    if (JobHeaders.ofRecord(record).contains(JobHeaders.TRUNCATED)) {
-      throw new JobError(
-          413,
-          "The key and headers exceed %d bytes when percent-encoded"
-              .formatted(JobHeaders.MAX_BYTES));
+  private long timestamp(Topic topic, Optional<String> at) {
+    if (at.isEmpty()) {
+      return clock.millis();
     }
-    return record;
-  }
-
-  private long dueTimestamp(String at) {
+    if (!isSchedule(topic)) {
+      throw JobError.badRequest(
+          "Topic '%s' is not a schedule, so it would deliver the job at once; 'at' needs a topic with schedule.target.topic"
+              .formatted(topic.name()));
+    }
     try {
-      return Times.dueTimestamp(LOST_PLUS.matcher(at).replaceAll("$1+"), clock.instant());
+      return Times.dueTimestamp(LOST_PLUS.matcher(at.get()).replaceAll("$1+"), clock.instant());
     } catch (IllegalArgumentException e) {
       throw JobError.badRequest("at: " + e.getMessage());
     }
@@ -130,30 +119,71 @@ final class SendHandler {
     };
   }
 
-  private static void append(
-      JobCall call, RecordAppender appender, RawRecord record, RequestBody body) {
-    ByteBuffer value = record.value();
-    if (value != null
-        && !value.hasRemaining()
-        && isSchedule(appender.topic())
-        && !hasDueTime(call)) {
-      throw JobError.badRequest(
-          "An empty body is a job that runs now; add null=true to cancel the job, or 'at' to send it");
+  private static void place(JobCall call, Topic topic, List<RawRecord> records, RequestBody body) {
+    List<byte[]> tombstones = new ArrayList<>();
+    for (RawRecord record : records) {
+      ByteBuffer key = record.key();
+      if (key != null && record.value() == null) {
+        tombstones.add(Bytes.of(key).toArray());
+      }
     }
-    call.checkLease();
-    Optional<Refusal> refusal = appender.add(record, body.replaceWithBatch(record));
-    if (refusal.isPresent()) {
-      throw JobError.of(refusal.get());
+    if (tombstones.isEmpty() || topic.partitions().size() == 1) {
+      append(call, topic, DEFAULT_KEYS, records, body);
+    } else {
+      call.await(
+          call.records().placeTombstones(topic, tombstones),
+          keys -> append(call, topic, keys, records, body));
     }
-    var outcomes = appender.append(Durability.FLUSHED);
-    body.keepUntil(outcomes);
-    call.await(outcomes, all -> respond(call, all.getFirst()));
   }
 
-  private static void respond(JobCall call, AppendedRecord outcome) {
-    var done = (AppendedRecord.Done) JobError.orThrow(outcome.toResult());
+  private static void append(
+      JobCall call, Topic before, KeyPlacement keys, List<RawRecord> records, RequestBody body) {
+    // The login, the ACLs or the topic may have changed while the body arrived.
+    RecordAppender appender = begin(call, keys);
+    if (isSchedule(appender.topic()) != isSchedule(before)) {
+      throw JobError.unavailable("The topic has changed during the request; retry");
+    }
+    call.checkLease();
+    long bytes = records.stream().mapToLong(one -> BatchMarker.BYTES + one.entryBytes()).sum();
+    // Several records are encoded one by one, and then joined.
+    body.replaceWithRecords(
+        Math.toIntExact(records.size() > 1 ? 2 * bytes : bytes),
+        memory -> addAll(call, appender, records, memory));
+    var outcomes = appender.append(Durability.FLUSHED);
+    body.keepUntil(outcomes);
+    call.await(outcomes, all -> respond(call, all));
+  }
+
+  private static void addAll(
+      JobCall call, RecordAppender appender, List<RawRecord> records, SegmentAllocator memory) {
+    for (int i = 0; i < records.size(); i++) {
+      Optional<JobError> error =
+          appender.add(records.get(i), records.get(i).toBatch(memory)).map(JobError::of);
+      if (error.isPresent()) {
+        throw call.route() == JobRoute.BATCH ? error.get().inJob(i) : error.get();
+      }
+    }
+  }
+
+  private static void respond(JobCall call, List<AppendedRecord> outcomes) {
+    var jobs = new StringJoiner(",");
+    Refusal failure = null;
+    for (AppendedRecord outcome : outcomes) {
+      if (outcome instanceof AppendedRecord.Failed(var _, Refusal why)) {
+        failure = why;
+        jobs.add("{\"error\":" + JobPaths.quote(why.message()) + "}");
+      } else if (outcome instanceof AppendedRecord.Done done) {
+        jobs.add("{\"partition\":" + done.partition() + ",\"offset\":" + done.offset() + "}");
+      }
+    }
+    boolean isBatch = call.route() == JobRoute.BATCH;
+    if (failure != null) {
+      throw isBatch
+          ? new JobError(503, failure.message(), ",\"jobs\":[" + jobs + "]")
+          : JobError.of(failure);
+    }
     call.response()
         .putHeader("Content-Type", "application/json")
-        .end("{\"partition\":" + done.partition() + ",\"offset\":" + done.offset() + "}");
+        .end(isBatch ? "{\"jobs\":[" + jobs + "]}" : jobs.toString());
   }
 }

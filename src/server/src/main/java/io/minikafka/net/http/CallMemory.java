@@ -64,6 +64,11 @@ public final class CallMemory {
     return limitBytes * 5 / 12 / WAITING_CALL_BYTES;
   }
 
+  /** The heap that responses with jobs may use to write more at once. */
+  public long maxJobResponseBytes() {
+    return limitBytes / 4;
+  }
+
   /** The value for HTTP/2's MAX_CONCURRENT_STREAMS. Clients queue any further calls. */
   public long maxCallsPerConnection() {
     return connectionLimitBytes() / (CALL_BYTES + TYPICAL_REQUEST_BYTES);

@@ -77,12 +77,12 @@ class JobPlacesTest {
   @Test
   void aResponseThatFailsInItsBodyFreesItsPlace() throws IOException {
     for (int i = 0; i < 9; i++) {
-      assertEquals(200, server.post(SEND, "j".repeat(100_000)).statusCode());
+      assertEquals(200, server.post(SEND, "j".repeat(300_000)).statusCode());
       server.onHead = () -> server.holdsLease = false;
       try (Socket socket =
           server.open("POST " + HttpWorker.NEXT + " HTTP/1.1\r\nHost: h\r\n\r\n")) {
         int bytes = socket.getInputStream().readAllBytes().length;
-        assertTrue(bytes > 0 && bytes < 100_000, bytes + " bytes");
+        assertTrue(bytes > 0 && bytes < 300_000, bytes + " bytes");
       }
       server.onHead = () -> {};
       server.holdsLease = true;

@@ -118,10 +118,11 @@ class SendLimitsTest {
 
   @Test
   void aBodyAboveTheLimitIsRefusedWithOrWithoutItsLength() {
-    assertError(413, "1048576 bytes", server.post(PATH, "j".repeat(RequestBody.MAX_BYTES + 1)));
-    assertError(413, "1048576 bytes", sendChunked(RequestBody.MAX_BYTES + 1));
+    assertError(
+        413, "1048576 bytes", server.post(PATH, "j".repeat(JobsReader.MAX_VALUE_BYTES + 1)));
+    assertError(413, "1048576 bytes", sendChunked(JobsReader.MAX_VALUE_BYTES + 1));
 
-    assertEquals("{\"partition\":0,\"offset\":0}", sendChunked(RequestBody.MAX_BYTES).body());
+    assertEquals("{\"partition\":0,\"offset\":0}", sendChunked(JobsReader.MAX_VALUE_BYTES).body());
   }
 
   private HttpResponse<String> sendChunked(int bytes) {
@@ -158,7 +159,7 @@ class SendLimitsTest {
     broker.beforeSpoolWrite(writes::incrementAndGet);
 
     assertEquals(200, server.post(PATH, "job").statusCode());
-    assertEquals(200, sendChunked(RequestBody.MAX_BYTES).statusCode());
+    assertEquals(200, sendChunked(JobsReader.MAX_VALUE_BYTES).statusCode());
     assertEquals(0, writes.get());
   }
 

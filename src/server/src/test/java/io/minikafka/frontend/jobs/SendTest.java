@@ -85,7 +85,7 @@ class SendTest {
 
   @Test
   void storesAnyBytesUpToTheLimit() {
-    byte[] value = new byte[RequestBody.MAX_BYTES];
+    byte[] value = new byte[JobsReader.MAX_VALUE_BYTES];
     new Random(1).nextBytes(value);
     var response =
         server.send(server.request(MAILS).POST(BodyPublishers.ofByteArray(value))).join();

@@ -254,7 +254,7 @@ class WorkerTest {
 
   @Test
   void streamsLargeValuesAlsoFromATemporaryFile() throws Exception {
-    String large = letters(RequestBody.MAX_BYTES);
+    String large = letters(JobsReader.MAX_VALUE_BYTES);
     send(large);
     // It compresses to less than a batch's limit.
     String huge = letters(1_000).repeat(12_000);

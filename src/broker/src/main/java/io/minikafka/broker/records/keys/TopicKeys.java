@@ -12,6 +12,7 @@ import io.minikafka.serde.ClientHash;
 import io.minikafka.topic.Topic;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -156,15 +157,23 @@ public final class TopicKeys {
   }
 
   /**
-   * Places a tombstone with {@link #DEFAULT}, for a front end in which the client has no choice. If
-   * the sample is against that, the key must be found in its partition. Blocks.
+   * Places keys with {@link #DEFAULT}, for a front end in which the client has no choice. If the
+   * sample is against that for a tombstone, its key must be found in its partition. The placement
+   * refuses the first tombstone whose key is not. Blocks.
    */
-  public KeyPlacement keepingDefault(byte[] key) {
-    return checkTombstone(key, DEFAULT) instanceof Result.Done || isInDefaultPartition(key)
-        ? KeyPlacement.always(DEFAULT)
-        : placing(
+  public KeyPlacement keepingDefault(List<byte[]> tombstones) {
+    byte[] missed =
+        tombstones.stream()
+            .filter(key -> checkTombstone(key, DEFAULT) instanceof Result.Refused)
+            .filter(key -> !isInDefaultPartition(key))
+            .findFirst()
+            .orElse(null);
+    KeyPlacement checked =
+        placing(
             Result.done(DEFAULT),
             "delete it with 'minikafka log append --null-value' and its writer's --partitioner");
+    return (now, key, isTombstone) ->
+        checked.partition(now, key, isTombstone && Arrays.equals(key, missed));
   }
 
   /** Searches the local records from the end, in windows that double. */

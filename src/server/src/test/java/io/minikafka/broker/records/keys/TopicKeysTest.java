@@ -120,7 +120,7 @@ class TopicKeysTest {
 
   private boolean acceptsWithMurmur2(String key, boolean isTombstone) {
     Result<Integer> placed =
-        sample().keepingDefault(bytes(key)).partition(topic, bytes(key), isTombstone);
+        sample().keepingDefault(List.of(bytes(key))).partition(topic, bytes(key), isTombstone);
     return placed.equals(Result.done(MURMUR2.partition(bytes(key), 6)));
   }
 

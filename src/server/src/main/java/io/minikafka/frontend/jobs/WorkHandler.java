@@ -1,0 +1,241 @@
+package io.minikafka.frontend.jobs;
+
+import static io.minikafka.security.acl.Operation.READ;
+import static io.minikafka.security.acl.ResourceType.GROUP;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
+
+import io.minikafka.broker.api.Reply;
+import io.minikafka.broker.jobs.Job;
+import io.minikafka.broker.jobs.JobRequest;
+import io.minikafka.broker.jobs.Jobs;
+import io.minikafka.broker.jobs.Settlement;
+import io.minikafka.broker.records.scan.RawRecord;
+import io.minikafka.net.http.CallMemory;
+import io.minikafka.net.http.OpenCalls;
+import io.minikafka.record.RecordView;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Echo;
+import io.minikafka.result.Refusal;
+import io.minikafka.text.Units;
+import io.vertx.core.MultiMap;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/**
+ * Locks a group's next jobs and sends them, or waits for one. The route {@code work} first settles
+ * the receipts in its body. The route {@code next} takes one job, and sends its value as the body.
+ *
+ * <p>A waiting request holds a connection and some heap, so {@link JobPlaces} limits the waits. A
+ * request that may not wait takes a job if one is available, and is otherwise refused.
+ */
+final class WorkHandler {
+  private static final Duration DEFAULT_WAIT = Duration.ofSeconds(20);
+  private static final Duration MAX_WAIT = Duration.ofSeconds(60);
+  private static final Pattern DIGITS = Pattern.compile("\\d{1,9}");
+
+  private final int maxWaiting;
+  private final long bodyTimeoutMs;
+  private final Semaphore largeParts;
+
+  WorkHandler(int maxWaiting, long bodyTimeoutMs, CallMemory memory) {
+    this.maxWaiting = maxWaiting;
+    this.bodyTimeoutMs = bodyTimeoutMs;
+    this.largeParts =
+        new Semaphore((int) (memory.maxJobResponseBytes() / ResponseWriter.LARGE_PART_BYTES));
+  }
+
+  void next(JobCall call, JobPlaces.Place place) {
+    authorize(call);
+    var request =
+        request(call, List.of(), 1, waitMs(call), one -> JobHeaders.ofRecord(RawRecord.of(one)));
+    take(call, place, request, jobs -> sendValue(call, jobs));
+  }
+
+  /** Whether the body of {@code work} can be more than an empty object. */
+  static boolean maySettle(JobCall call) {
+    return call.bodyLength() < 0 || call.bodyLength() > "{}".length();
+  }
+
+  void work(JobCall call, JobPlaces.Place place) {
+    authorize(call);
+    int max = call.parameters().text("max").map(WorkHandler::parseMax).orElse(1);
+    long waitMs = waitMs(call);
+    Consumer<List<Settlement>> proceed =
+        settlements -> {
+          // A quota must not keep a worker from finishing its jobs.
+          int allowed = !settlements.isEmpty() && isOverQuota(call) ? 0 : max;
+          var request = request(call, settlements, allowed, waitMs, JobsJson.Head::of);
+          take(call, place, request, jobs -> sendJson(call, jobs));
+        };
+    if (call.bodyLength() == 0) {
+      call.resumeBody();
+      proceed.accept(List.of());
+      return;
+    }
+    var body = new RequestBody(call, JobsReader.MAX_BODY_BYTES, 0);
+    body.read(
+        bodyTimeoutMs,
+        json -> {
+          List<Settlement> settlements = JobsReader.settlements(json);
+          body.release();
+          if (settlements.isEmpty()) {
+            place.take(JobPlaces.Priority.WORKER);
+          }
+          authorize(call);
+          proceed.accept(settlements);
+        });
+  }
+
+  private static <H> JobRequest<H> request(
+      JobCall call,
+      List<Settlement> settlements,
+      int max,
+      long waitMs,
+      Function<RecordView, H> head) {
+    return new JobRequest<>(
+        call.variable("group"), call.variable("topic"), settlements, max, waitMs, head);
+  }
+
+  /**
+   * @param send gets the jobs while the call is open, and must release them
+   */
+  private <H> void take(
+      JobCall call, JobPlaces.Place place, JobRequest<H> request, Consumer<Jobs<H>> send) {
+    boolean onlyTakes = request.settlements().isEmpty() && request.maxJobs() > 0;
+    if (onlyTakes) {
+      checkQuota(call);
+    }
+    boolean isTurnedAway = onlyTakes && request.waitMs() > 0 && !startWaiting(call, place);
+    Runnable abandon =
+        call.queues()
+            .work(
+                call.caller(),
+                isTurnedAway ? request.withoutWait() : request,
+                work -> call.loop().runOnContext(_ -> work.run()),
+                reply -> {
+                  place.stopWaiting();
+                  // A call that has ended has abandoned its request, and so gets no jobs.
+                  call.step(() -> onReply(call, reply, isTurnedAway, send));
+                });
+    if (!call.isOver()) {
+      call.onEnd(abandon);
+    }
+  }
+
+  private static void authorize(JobCall call) {
+    call.authorize(READ, GROUP, call.variable("group"));
+    call.authorize(READ, TOPIC, call.variable("topic"));
+  }
+
+  private static void checkQuota(JobCall call) {
+    call.checkQuota(call.data().security().quotas().fetch(), "fetch");
+  }
+
+  private static boolean isOverQuota(JobCall call) {
+    return call.data().security().quotas().fetch().delayMs(call.caller().principal()) > 0;
+  }
+
+  private static int parseMax(String text) {
+    if (!DIGITS.matcher(text).matches() || Integer.parseInt(text) > JobsReader.MAX_JOBS) {
+      throw JobError.badRequest(
+          "'max' must be a number from 0 to %d, not '%s'"
+              .formatted(JobsReader.MAX_JOBS, Echo.of(text)));
+    }
+    return Integer.parseInt(text);
+  }
+
+  private static long waitMs(JobCall call) {
+    return call.parameters()
+        .text("wait")
+        .map(WorkHandler::parseWait)
+        .orElse(DEFAULT_WAIT)
+        .toMillis();
+  }
+
+  private static Duration parseWait(String text) {
+    return Units.duration(text.equals("0") ? "0s" : text)
+        .filter(wait -> wait.compareTo(MAX_WAIT) <= 0)
+        .orElseThrow(() ->
+            JobError.badRequest(
+                "'wait' must be a duration with a unit, from 0s to %ds, not '%s'"
+                    .formatted(MAX_WAIT.toSeconds(), Echo.of(text))));
+  }
+
+  private static boolean startWaiting(JobCall call, JobPlaces.Place place) {
+    if (!place.startWaiting(call.variable("group"))) {
+      return false;
+    }
+    OpenCalls.of(call.request())
+        .ifPresent(open -> {
+          open.countHttp1Body(() -> CallMemory.WAITING_CALL_BYTES);
+          call.onEnd(() -> open.countHttp1Body(() -> 0));
+        });
+    return true;
+  }
+
+  private <H> void onReply(
+      JobCall call, Reply<Jobs<H>> reply, boolean isTurnedAway, Consumer<Jobs<H>> send) {
+    switch (reply) {
+      case Reply.Answer(Jobs<H> jobs) when isTurnedAway && jobs.taken().isEmpty() -> {
+        call.checkLease();
+        throw new JobError(
+            429,
+            "No job is available, and %d requests already wait; the limit grows with minikafka.http.max-connections and the heap"
+                .formatted(maxWaiting));
+      }
+      case Reply.Answer(Jobs<H> jobs) -> send.accept(jobs);
+      case Reply.Failure(Refusal why) -> refuse(call, why);
+      case Reply.Abandoned() -> {}
+    }
+  }
+
+  private static void refuse(JobCall call, Refusal why) {
+    call.checkLease();
+    if (why.error() == BrokerError.THROTTLED) {
+      checkQuota(call);
+    }
+    // Unlike in a send, a corrupt record is not the client's fault.
+    throw why.error() == BrokerError.CORRUPT_MESSAGE
+        ? JobError.unavailable(why.message())
+        : JobError.of(why);
+  }
+
+  private void sendJson(JobCall call, Jobs<JobsJson.Head> jobs) {
+    send(call, jobs, new JobsJson(jobs), http -> http.add("Content-Type", "application/json"));
+  }
+
+  private void sendValue(JobCall call, Jobs<MultiMap> jobs) {
+    if (jobs.taken().isEmpty()) {
+      call.checkLease();
+      call.response().setStatusCode(204).end();
+      return;
+    }
+    Job<MultiMap> job = jobs.taken().getFirst();
+    send(
+        call,
+        jobs,
+        ResponseWriter.bodyOf(job.value()),
+        http ->
+            http.add("Content-Type", "application/octet-stream")
+                .add("Content-Length", Integer.toString(job.value().length()))
+                .add(JobHeaders.RECEIPT, job.receipt().text())
+                .add(JobHeaders.ATTEMPT, Integer.toString(job.attempt()))
+                .add(JobHeaders.PARTITION, Integer.toString(job.receipt().partition().partition()))
+                .add(JobHeaders.OFFSET, Long.toString(job.receipt().offset()))
+                .add(JobHeaders.LOCK_MS, Integer.toString(jobs.lockMs()))
+                .addAll(job.head()));
+  }
+
+  private void send(JobCall call, Jobs<?> jobs, ResponseWriter.Body body, Consumer<MultiMap> head) {
+    new ResponseWriter(call, jobs, body, largeParts)
+        .start(() -> {
+          // The login or the ACLs may have ended during the wait.
+          authorize(call);
+          head.accept(call.response().headers());
+        });
+  }
+}
