@@ -71,7 +71,11 @@ public final class BatchValidator {
     }
     if (!rejected.isEmpty()) {
       throw new InvalidBatchException(
-          Reason.INVALID_RECORD, rejected, "A record has no key; a compacted topic requires keys");
+          Reason.INVALID_RECORD,
+          rejected,
+          timestamps.dueTimes()
+              ? TimestampPolicy.JOB_NEEDS_KEY
+              : "A record has no key; a compacted topic requires keys");
     }
     setTimestamp(
         batch, timestamps.logAppendTime(), timestamps.logAppendTime() ? nowMs : maxTimestamp);

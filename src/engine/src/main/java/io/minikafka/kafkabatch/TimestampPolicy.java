@@ -1,5 +1,6 @@
 package io.minikafka.kafkabatch;
 
+import io.minikafka.Counted;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.record.Entry;
 import io.minikafka.record.RecordCursor;
@@ -20,7 +21,14 @@ import java.util.Optional;
 public record TimestampPolicy(
     boolean logAppendTime, long beforeMaxMs, long afterMaxMs, boolean dueTimes) {
 
+  /** The error for a record without a key in a schedule. */
+  public static final String JOB_NEEDS_KEY =
+      "A job needs a key, by which it can be replaced or cancelled";
+
   private static final long NO_TIMESTAMP = -1;
+
+  /** A time in seconds or microseconds is further from now than this. */
+  private static final Duration WRONG_UNIT = Duration.ofDays(50 * 365);
 
   public TimestampPolicy(boolean logAppendTime, long beforeMaxMs, long afterMaxMs) {
     this(logAppendTime, beforeMaxMs, afterMaxMs, false);
@@ -59,7 +67,16 @@ public record TimestampPolicy(
   String errorMessage(int recordIndex, long timestamp, long nowMs) {
     boolean past = timestamp < nowMs;
     Duration difference = Duration.ofMillis(timestamp).minusMillis(nowMs).abs();
-    return "Timestamp %d of record %d is out of range: it is %s %s the broker's clock (%s), and message.timestamp.%s.max.ms is %d. %s"
+    if (dueTimes) {
+      return "A job must be due within %s of now, but this one is due at %s%s"
+          .formatted(
+              limitText(Duration.ofMillis(past ? beforeMaxMs : afterMaxMs)),
+              Instant.ofEpochMilli(timestamp),
+              difference.compareTo(WRONG_UNIT) > 0
+                  ? ". A record's timestamp is its due time in milliseconds since 1970"
+                  : "");
+    }
+    return "Timestamp %d of record %d is out of range: it is %s %s the broker's clock (%s), and message.timestamp.%s.max.ms is %d. Check the clocks of both producer and broker"
         .formatted(
             timestamp,
             recordIndex,
@@ -69,9 +86,12 @@ public record TimestampPolicy(
             past ? "behind" : "ahead of",
             Instant.ofEpochMilli(nowMs),
             past ? "before" : "after",
-            past ? beforeMaxMs : afterMaxMs,
-            dueTimes
-                ? "In a schedule, the timestamp is the due time in milliseconds since 1970"
-                : "Check the clocks of both producer and broker");
+            past ? beforeMaxMs : afterMaxMs);
+  }
+
+  private static String limitText(Duration limit) {
+    return limit.equals(Duration.ofDays(limit.toDays()))
+        ? Counted.grouped(limit.toDays(), "day")
+        : Amounts.duration(limit);
   }
 }

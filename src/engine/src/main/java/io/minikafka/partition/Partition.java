@@ -9,6 +9,7 @@ import io.minikafka.TopicIds;
 import io.minikafka.codec.Bytes;
 import io.minikafka.kafkabatch.KafkaBatch;
 import io.minikafka.kafkabatch.SchemaIdCheck;
+import io.minikafka.kafkabatch.TimestampPolicy;
 import io.minikafka.partition.AppendResult.Refused;
 import io.minikafka.partition.admin.LogMaintenance;
 import io.minikafka.partition.admin.Repair;
@@ -307,8 +308,10 @@ public final class Partition {
     if (batch.firstKeyless() >= 0 && cleanup.compacts()) {
       return new Refused(
           BrokerError.KEY_REQUIRED,
-          "record %d of the batch has no key; cleanup.policy is %s, which requires keys"
-              .formatted(batch.firstKeyless(), cleanup.policy().text()));
+          settings.timestamps().dueTimes()
+              ? TimestampPolicy.JOB_NEEDS_KEY
+              : "record %d of the batch has no key; cleanup.policy is %s, which requires keys"
+                  .formatted(batch.firstKeyless(), cleanup.policy().text()));
     }
     return null;
   }

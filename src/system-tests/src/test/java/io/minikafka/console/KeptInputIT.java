@@ -312,7 +312,7 @@ class KeptInputIT {
           topics/jobs/settings?q=segment                        | segment.bytes > Edit, value=2MiB, Review, Change setting | is now
           groups/configs?group=mailer&q=limit                   | delivery.count.limit > Edit, value=7, Change config    | is now 7
           groups/lag?group=billing&sort=-partition              | Reset offsets, to:latest, Preview, Reset offsets       | Undo reset
-          topics/reminders/jobs?q=invoice                       | Add job, key=k, due=+9d, Produce                       | Appended
+          topics/reminders/jobs?q=invoice                       | Add job, key=k, due=+9d, Add job                       | Added the job
           topics/orders/records?q=total&columns=value.total     | Produce, value=new, to-partition=0, Produce            | Appended
           topics/orders/records?q=tot&columns=value.total       | [data-expand], Edit and send, Produce                  | Appended
           topics/orders/records?partition=2&columns=value.total | 0, Edit and send, Produce                              | Appended

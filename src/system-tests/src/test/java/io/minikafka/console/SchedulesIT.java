@@ -3,6 +3,7 @@ package io.minikafka.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
@@ -19,6 +20,8 @@ import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.admin.v1.ScheduleServiceGrpc;
 import io.minikafka.admin.v1.ScheduleServiceListJobsRequest;
 import io.minikafka.admin.v1.ScheduleServiceListRequest;
+import io.minikafka.admin.v1.SchemaServiceGrpc;
+import io.minikafka.admin.v1.SchemaServiceRegisterRequest;
 import io.minikafka.admin.v1.TopicServiceCreateRequest;
 import io.minikafka.admin.v1.TopicServiceDeleteRequest;
 import io.minikafka.admin.v1.TopicServiceGrpc;
@@ -29,6 +32,7 @@ import io.minikafka.bucket.S3Server;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.it.fixture.BrokerProcess;
 import java.io.RandomAccessFile;
+import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,6 +56,8 @@ import org.openqa.selenium.Keys;
 class SchedulesIT {
   private static final String TARGET = "schedule.target.topic";
   private static final String JOBS = "#job-results table";
+  private static final String LOGIN =
+      "Basic " + Base64.getEncoder().encodeToString("admin:p".getBytes(UTF_8));
 
   @SuppressWarnings("TimeInStaticInitializer") // The class shares one broker and its jobs.
   private static final Instant NOW = Instant.now().truncatedTo(ChronoUnit.SECONDS);
@@ -81,9 +87,7 @@ class SchedulesIT {
             "-Dminikafka.security.admin-password-file="
                 + Files.writeString(dir.resolve("password"), "p"));
     var login = new Metadata();
-    login.put(
-        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
-        "Basic " + Base64.getEncoder().encodeToString("admin:p".getBytes(UTF_8)));
+    login.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), LOGIN);
     admin =
         ManagedChannelBuilder.forAddress("127.0.0.1", broker.httpPort())
             .usePlaintext()
@@ -293,24 +297,24 @@ class SchedulesIT {
   void aNewJobGetsADueTime() {
     createSchedule("added");
     browser.open("/ui/topics/added/jobs").press("Add job").fill("key", "k").fill("value", "text");
-    browser.fill("due", "30d").press("Produce").seesIn("dialog", "'30d' is not a time");
-    browser.fill("due", DUE.toString()).press("Produce").seesIn(JOBS, "text");
+    browser.fill("due", "30d").press("Add job").seesIn("dialog", "'30d' is not a time");
+    browser.fill("due", DUE.toString()).press("Add job").seesIn(JOBS, "text");
     assertEquals(List.of(new Job("k", "text", DUE)), waiting("added"));
   }
 
   @Test
   void anEditKeepsTheDueTimeAndRevivesNoJob() throws Exception {
     createSchedule("typed", new Job("k", "tpyo", DUE));
-    browser.open("/ui/topics/typed/records/detail?partition=0&offset=0").press("Edit and send");
+    browser.open("/ui/topics/typed/records/detail?partition=0&offset=0").press("Edit");
     // With this header, the next edit must still stay in the schedule.
     browser.fill("value", "typo").fill("headers", "kafka_dlt-original-topic=elsewhere");
     screenshot("edit");
-    browser.press("Produce").seesIn("#notice", "Appended to typed");
+    browser.press("Produce").seesIn("#notice", "Added the job to typed");
     assertEquals(List.of(new Job("k", "typo", DUE)), waiting("typed"));
 
     String edit = "/ui/topics/typed/records/produce?partition=0&offset=";
     browser.open(edit + 1).fill("due", DUE.plusSeconds(60).toString()).press("Produce");
-    browser.seesIn("#notice", "Appended to typed");
+    browser.seesIn("#notice", "Added the job to typed");
     assertEquals(List.of(new Job("k", "typo", DUE.plusSeconds(60))), waiting("typed"));
 
     append("typed", new Job("k", null, NOW));
@@ -329,7 +333,7 @@ class SchedulesIT {
     browser.open(edit).sees("Partition");
     browser.await("a form without a due time", () -> !browser.text("main").contains("Due time"));
     browser.fill("to-topic", "retry" + Keys.TAB).fill("due", DUE.toString()).press("Produce");
-    browser.seesIn("#notice", "Appended to retry");
+    browser.seesIn("#notice", "Added the job to retry");
     assertEquals(List.of(new Job("k", "v", DUE)), waiting("retry"));
   }
 
@@ -349,7 +353,7 @@ class SchedulesIT {
     browser.open(resend + 0).sees("Due time", "keeps its due time");
     screenshot("resend");
     browser.fill("to-topic", "from.out").press("Resend").sees("is the target of schedule");
-    browser.fill("to-topic", "from").press("Resend").seesIn("#notice", "Appended to from");
+    browser.fill("to-topic", "from").press("Resend").seesIn("#notice", "Added the job to from");
     browser.open(resend + 1).seesIn("#hint-to-topic", "not a waiting job").fill("to-topic", "from");
     screenshot("resend-replaced");
     browser.press("Resend").seesIn(".dialog .alert.bad", "not a waiting job");
@@ -375,6 +379,160 @@ class SchedulesIT {
     } finally {
       logIn("admin");
     }
+  }
+
+  @Test
+  void theListFollowsAddedCancelledAndDeliveredJobs() {
+    createSchedule("live", order(1, 1), order(2, 1));
+    browser.open("/ui/topics/live/jobs").seesIn(JOBS, "order-1", "order-2");
+    append("live", new Job("order-2", null, NOW), order(3, 1));
+    append("live", new Job("soon", "v", Instant.now().plusSeconds(3)));
+    browser.seesIn(JOBS, "order-3");
+    assertFalse(browser.text(JOBS).contains("order-2"));
+    browser.await("the delivery", () -> browser.count(JOBS + " tbody tr") == 2);
+    assertEquals(List.of("soon"), keys("live.out"));
+  }
+
+  @Test
+  void aNewJobUsesTheSchemaOfTheTarget() {
+    createSchedule("avro");
+    register("avro.out-value");
+    browser.open("/ui/topics/avro/jobs").press("Add job").fill("key", "k").fill("value", "\"hi\"");
+    assertEquals("schema", fieldValue("value-as"));
+    browser.choose("value-as", "").fill("due", "+1h" + Keys.ENTER);
+    browser.seesIn("dialog", "the subject 'avro.out-value'").press("Back");
+    browser.choose("value-as", "schema").press("Add job").seesIn("#notice", "Added the job");
+    browser.seesIn(JOBS, "hi").press("k").sees("Avro");
+  }
+
+  @Test
+  void aReplacementAndAnUnmeantRunAreReviewed() throws Exception {
+    createSchedule("review", order(1, 1));
+    addJob("review", "order-1", "+1h").seesIn("dialog", "replaces the waiting job with this key");
+    screenshot("replace");
+    assertEquals(List.of(order(1, 1)), waiting("review"));
+    append("review", new Job("order-1", "newer", DUE));
+    String shown = browser.text("dialog");
+    browser.press("Send anyway").await("a new review", () -> !browser.text("dialog").equals(shown));
+    assertEquals(List.of(new Job("order-1", "newer", DUE)), waiting("review"));
+    browser.press("Send anyway").seesIn("#notice", "Added the job to review. It is due at 2");
+
+    addJob("review", "late", NOW.minus(Duration.ofDays(300)).toString());
+    browser.seesIn("dialog", "The job runs at once");
+    createTopic("source");
+    append("source", new Job("order-1", "v", NOW));
+    for (String action : List.of("produce", "resend")) {
+      browser.open("/ui/topics/source/records/" + action + "?partition=0&offset=0");
+      browser.fill("to-topic", "review" + Keys.ENTER).sees("runs at once", "replaces the waiting");
+    }
+    assertEquals(List.of(), keys("review.out"));
+
+    addJob("review", "meant", "").seesIn("#notice", "It is due now.");
+    addJob("review", "meant too", "now").seesIn("#notice", "It is due now.");
+  }
+
+  @Test
+  void refusalsSpeakOfJobs() throws Exception {
+    createSchedule("rules");
+    addJob("rules", "", "+1h").seesIn("dialog .alert", "A job needs a key");
+    addJob("rules", "k", "+400d").seesIn("dialog .alert", "must be due within 366 days of now");
+    screenshot("too-late");
+    try (var http = new Visitor(HttpClient.newBuilder(), "http://127.0.0.1:" + broker.httpPort())) {
+      http.sending("Authorization", LOGIN);
+      String keyless = http.post("/v1/topics/rules/records?at=now").body();
+      assertTrue(keyless.contains("needs a key"), keyless);
+      String late = http.post("/v1/topics/rules/records?key=k&at=%2B400d").body();
+      assertTrue(late.contains("within 366 days"), late);
+    }
+  }
+
+  @Test
+  void anEmptyKeyCanOnlyCancelItsJob() {
+    createSchedule("blank", new Job("", "stored", DUE));
+    browser.open("/ui/topics/blank/jobs").press("Add job").choose("key-as", "empty");
+    browser.fill("due", "+1h" + Keys.ENTER).seesIn("dialog .alert.bad", "needs a key");
+    browser.choose("value-as", "null").press("Add job").sees("This cancels").press("Send anyway");
+    browser.sees("No waiting jobs");
+  }
+
+  @Test
+  void aTimeThatDaylightSavingSkipsIsRefused() throws Exception {
+    createSchedule("spring");
+    addJob("spring", "k", "2027-03-28 02:30").seesIn("dialog", "is not a time", "does not exist");
+    screenshot("skipped-time");
+    browser.open("/ui/topics/spring/jobs").fill("due-from", "2027-03-28 03:30").press("Search");
+    browser.await("the search", () -> browser.location().contains("03%3A30%2B02%3A00"));
+  }
+
+  @Test
+  void aSearchFindsASimilarKey() throws Exception {
+    createSchedule("near", new Job("cut", "v", DUE), order(1, 1), new Job("order-1", null, NOW));
+    browser.open("/ui/topics/near/jobs?q=cut+").sees("similar key Key cut State Waiting");
+    browser.open("/ui/topics/near/jobs?q=ORDER-1").sees("Key order-1 State Cancelled");
+    screenshot("near");
+  }
+
+  @Test
+  void aJobHasAPageWithItsState() throws Exception {
+    createSchedule("shown", order(1, 1), order(2, 1), new Job("order-2", null, NOW));
+    browser.open("/ui/topics/shown/jobs").press("order-1").seesIn("h1", "Job order-1");
+    browser.seesIn("#tiles", "State Waiting", "Due 2");
+    screenshot("job");
+    browser.press("Edit").seesIn("dialog", "Edit the job");
+    browser.open("/ui/topics/shown/records/detail?partition=0&offset=1").sees("State Cancelled");
+    browser.open("/ui/topics/shown/records/detail?partition=0&offset=2").sees("offset 2");
+  }
+
+  @Test
+  void runNowInAPausedScheduleOffersResume() throws Exception {
+    createSchedule("still", order(1, 1));
+    browser.open("/ui/topics/still/jobs/pause").press("Pause").sees("Paused still.");
+    browser.press("Run now").seesIn("dialog .alert", "paused", "Resume");
+    screenshot("run-paused");
+    assertFalse(browser.text("dialog").contains("minikafka"));
+    browser.press("Run now").seesIn("#notice", "paused");
+    assertFalse(browser.text("main").contains("minikafka"));
+    browser.pressAt("#schedule a").seesIn("dialog", "Resume still?").press("Resume");
+    browser.await("its delivery", () -> keys("still.out").equals(List.of("order-1")));
+  }
+
+  @Test
+  void previewsSayThatWorkersLoseTheSchemasOfASchedule() {
+    createSchedule("coded");
+    register("coded-value");
+    String warning = "can then no longer fetch the schemas";
+    browser.open("/ui/topics/coded/delete").sees(warning);
+    browser.open("/ui/topics/coded/configure?key=" + TARGET).fill("value", "other");
+    browser.press("Review").sees(warning);
+    browser.open("/ui/topics/coded/configure?key=segment.bytes").press("Review").sees("Afterwards");
+    assertFalse(browser.text("main").contains(warning));
+  }
+
+  @Test
+  void recordsWithoutKeysAreOfferedNoConversion() {
+    createTopic("keyless");
+    browser.open("/ui/topics/keyless/settings").sees("Convert to schedule");
+    browser.open("/ui/topics/keyless/records/produce").press("Produce").sees("Appended");
+    browser.open("/ui/topics/keyless/settings").sees("segment.bytes");
+    assertFalse(browser.text("main").contains("Convert"));
+  }
+
+  @Test
+  void aConversionNeedsATarget() {
+    createTopic("aimless");
+    browser.open("/ui/topics/aimless/jobs/convert").fill("target", " ").press("Review");
+    browser.sees("Enter the target topic.");
+  }
+
+  private static Browser addJob(String schedule, String key, String due) {
+    browser.open("/ui/topics/" + schedule + "/jobs").press("Add job");
+    return browser.fill("key", key).fill("value", "v").fill("due", due + Keys.ENTER);
+  }
+
+  private static void register(String subject) {
+    var register = SchemaServiceRegisterRequest.newBuilder().setSubject(subject);
+    register.getSchemaBuilder().setText("\"string\"");
+    var _ = SchemaServiceGrpc.newBlockingStub(admin).register(register.build());
   }
 
   private static void logIn(String user) {

@@ -4,6 +4,7 @@ import static io.minikafka.security.acl.Operation.DESCRIBE_CONFIGS;
 import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.broker.schedule.ScheduleStatus;
+import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.security.acl.Access;
 import io.minikafka.topic.SchedulePauses;
 import io.minikafka.topic.ScheduleRules;
@@ -45,10 +46,27 @@ public final class ScheduleWarnings {
 
   /** Call it before the deletion. */
   public List<String> ofDeletion(String name) {
-    return Stream.concat(
+    return Stream.of(
             schedule(name).filter(one -> one.endOffsets() > 0).map(this::cancellation).stream(),
+            lostSchemas(name, Optional.empty()).stream(),
             blocked(name, "while its target '%s' does not exist".formatted(name)))
+        .flatMap(Function.identity())
         .toList();
+  }
+
+  /** The topic whose workers read the records of a schedule. Empty for any other topic. */
+  public Optional<String> target(String name) {
+    return schedule(name).flatMap(one -> one.entry().own().lastScheduleTarget());
+  }
+
+  /** The readers of a target may fetch its schedule's schemas only while it is that target. */
+  private Optional<String> lostSchemas(String name, Optional<String> newTarget) {
+    boolean hasSchemas = topics.topic(BuiltInRegistry.TOPIC).isPresent();
+    return target(name)
+        .filter(target -> hasSchemas && !newTarget.equals(Optional.of(target)))
+        .map(_ ->
+            "workers whose ACLs cover only the target of '%1$s' can then no longer fetch the schemas of subjects such as '%1$s-value'; if unfinished jobs use them, allow the workers to describe '%1$s'"
+                .formatted(name));
   }
 
   public List<String> ofRecordDeletion(String name) {
@@ -97,8 +115,10 @@ public final class ScheduleWarnings {
             .map(target ->
                 "the jobs of schedule '%s' wait while its target '%s' does not exist"
                     .formatted(topic.name(), target));
+    Optional<String> schemas =
+        topic.own().scheduleTarget().flatMap(next -> lostSchemas(topic.name(), Optional.of(next)));
     return Stream.concat(
-            missingTarget.stream(),
+            Stream.concat(missingTarget.stream(), schemas.stream()),
             ScheduleRules.targetError(topic).stream()
                 .flatMap(error -> blocked(topic.name(), "while " + error)))
         .toList();

@@ -30,6 +30,9 @@ final class ConvertAction {
   static Response convert(Request request) {
     String name = request.name();
     String target = Pasted.trim(request.field("target"));
+    if (target.isEmpty()) {
+      throw Request.invalid("Enter the target topic.");
+    }
     var update =
         TopicServiceUpdateConfigRequest.newBuilder()
             .setName(name)

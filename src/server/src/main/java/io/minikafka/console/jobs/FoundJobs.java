@@ -30,6 +30,10 @@ final class FoundJobs {
     return jobs;
   }
 
+  boolean hasDueJob() {
+    return !jobs.isEmpty() && jobs.getFirst().getTimestampMs() <= System.currentTimeMillis();
+  }
+
   boolean hasMore() {
     return last.getMore();
   }

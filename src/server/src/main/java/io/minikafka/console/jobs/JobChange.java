@@ -7,10 +7,18 @@ import io.minikafka.admin.v1.Schedule;
 import io.minikafka.admin.v1.ScheduleServiceCancelJobsRequest;
 import io.minikafka.admin.v1.ScheduleServiceGrpc.ScheduleServiceBlockingStub;
 import io.minikafka.admin.v1.ScheduleServiceRunJobsRequest;
+import io.minikafka.console.ui.Alert;
+import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.Dialog;
+import io.minikafka.console.ui.Link;
+import io.minikafka.console.ui.Sentence;
+import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
+import io.minikafka.console.view.ScheduleViews;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** What can be done to waiting jobs, and the words for it. */
 enum JobChange {
@@ -35,6 +43,11 @@ enum JobChange {
     this.question = question;
     this.result = result;
     this.effect = effect;
+  }
+
+  /** One link for each change. */
+  static Cell links(Function<JobChange, Link> link) {
+    return Cell.actions(Stream.of(values()).map(link).toArray(Link[]::new));
   }
 
   /** As in its address and its command. */
@@ -79,7 +92,15 @@ enum JobChange {
     return new Outcome(response.getJobsList(), warning(response.getSchedule()));
   }
 
-  /** What a confirmation must say about the state of the schedule; may be empty. */
+  /** Adds {@link #warning} to a confirmation, with the action that lets the jobs run. */
+  Dialog warn(Dialog confirmation, Schedule schedule) {
+    String text = Sentence.of(warning(schedule));
+    return text.isEmpty()
+        ? confirmation
+        : confirmation.add(new Alert(Tone.WARNING, text, ScheduleViews.remedy(schedule)));
+  }
+
+  /** Why jobs that are made due still wait; may be empty. */
   String warning(Schedule schedule) {
     String reason = schedule.getBlockedReason();
     return this == CANCEL || reason.isEmpty() ? "" : "Due jobs still wait: " + reason;

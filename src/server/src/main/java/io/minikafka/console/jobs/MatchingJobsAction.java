@@ -74,8 +74,7 @@ record MatchingJobsAction(JobChange change) {
             .carry(COUNT, Integer.toString(count));
 
     found.notes().forEach(dialog::add);
-    String warning = change.warning(ScheduleViews.require(request));
-    return warning.isEmpty() ? dialog : dialog.add(Alert.warning(warning));
+    return change.warn(dialog, ScheduleViews.require(request));
   }
 
   Response start(Request request) {

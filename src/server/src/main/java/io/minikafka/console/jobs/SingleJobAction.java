@@ -8,13 +8,13 @@ import io.minikafka.cli.schedule.JobOutput;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.records.RecordCells;
 import io.minikafka.console.records.RecordQuery;
-import io.minikafka.console.ui.Alert;
 import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.Dialog;
 import io.minikafka.console.ui.Facts;
 import io.minikafka.console.ui.Link;
 import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Url;
+import io.minikafka.console.view.ScheduleViews;
 import io.minikafka.console.view.TopicViews;
 
 /** Changes the version of a job that the visitor has seen, and never one that has replaced it. */
@@ -27,7 +27,11 @@ record SingleJobAction(JobChange change) {
     return "/" + change.verb();
   }
 
-  Link link(JobQuery query, JobVersion job, long settledOffset) {
+  static Cell links(JobQuery query, JobVersion job, long settledOffset) {
+    return JobChange.links(change -> new SingleJobAction(change).link(query, job, settledOffset));
+  }
+
+  private Link link(JobQuery query, JobVersion job, long settledOffset) {
     return Link.action(
         change == JobChange.RUN ? "Run now" : "Cancel job",
         query
@@ -55,7 +59,7 @@ record SingleJobAction(JobChange change) {
                     .add("Key", cells.key(job))
                     .add("Due", Cell.time(job.getTimestamp()))
                     .add("Value", cells.value(job)));
-    return preview.warning().isEmpty() ? dialog : dialog.add(Alert.warning(preview.warning()));
+    return change.warn(dialog, ScheduleViews.require(request));
   }
 
   Response apply(Request request) {

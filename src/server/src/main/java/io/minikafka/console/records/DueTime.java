@@ -14,7 +14,7 @@ import java.util.Set;
 
 /** The due time of a job in forms. It is the timestamp of a record in a schedule. */
 public final class DueTime {
-  private static final String FIELD = "due";
+  static final String FIELD = "due";
 
   private DueTime() {}
 
@@ -73,10 +73,10 @@ public final class DueTime {
   static String ofCopies(Request request) {
     Set<String> schedules = ScheduleViews.all(request).keySet();
     if (schedules.contains(request.name())) {
-      return "In a schedule, a copy keeps its due time, and only jobs that wait are copied. Elsewhere it gets the current time.";
+      return "In a schedule, a copy keeps its due time and replaces the job with its key. Only jobs that wait are copied there. Elsewhere it gets the current time.";
     }
     return schedules.isEmpty()
         ? "A copy gets the current time."
-        : "A copy gets the current time. In a schedule it keeps a future one, or else runs now.";
+        : "A copy gets the current time. In a schedule it keeps a future one, or else runs now, and it replaces the job with its key.";
   }
 }

@@ -7,6 +7,7 @@ import io.minikafka.admin.v1.FoundRecord;
 import io.minikafka.admin.v1.JsonField;
 import io.minikafka.admin.v1.RecordField;
 import io.minikafka.admin.v1.RecordServiceProduceRequest;
+import io.minikafka.admin.v1.Schedule;
 import io.minikafka.admin.v1.SchemaServiceDescribeRequest;
 import io.minikafka.admin.v1.SchemaServiceDescribeResponse;
 import io.minikafka.admin.v1.SchemaServiceGrpc;
@@ -15,6 +16,7 @@ import io.minikafka.console.http.Problem;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.schemas.SchemaViews;
 import io.minikafka.console.ui.Field;
+import io.minikafka.console.view.ScheduleViews;
 import io.minikafka.serde.Role;
 import java.util.List;
 import java.util.Optional;
@@ -60,7 +62,19 @@ final class FieldInput {
             .map(it -> isKey ? it.getKey() : it.getValue());
   }
 
+  /** The workers of a schedule's target read its jobs, so a schedule falls back to that subject. */
   Registered lookUp(Request request, String topic) {
+    Registered own = describe(request, topic);
+    return own.latest.isPresent() || !own.hasRegistry || !own.problem.isEmpty()
+        ? own
+        : ScheduleViews.find(request, topic)
+            .map(Schedule::getTargetTopic)
+            .filter(target -> !target.isEmpty())
+            .map(target -> describe(request, target))
+            .orElse(own);
+  }
+
+  private Registered describe(Request request, String topic) {
     var describe = SchemaServiceDescribeRequest.newBuilder().setSubject(role.subject(topic));
     try {
       var latest = SchemaServiceGrpc.newBlockingStub(request.admin()).describe(describe.build());
@@ -184,9 +198,9 @@ final class FieldInput {
       // Equal JSON can have other bytes, and those decide a key's partition and compaction.
       set(produce, FoundRecords.bytes(original.orElseThrow()));
     } else if (isKey) {
-      produce.setKeyJson(json(request, format, text));
+      produce.setKeyJson(json(request, produce.getTopic(), format, text));
     } else {
-      produce.setValueJson(json(request, format, text));
+      produce.setValueJson(json(request, produce.getTopic(), format, text));
     }
   }
 
@@ -198,8 +212,13 @@ final class FieldInput {
     }
   }
 
-  private JsonField json(Request request, String format, String text) {
+  private JsonField json(Request request, String topic, String format, String text) {
     JsonField.Builder json = JsonField.newBuilder().setText(text);
+    if (format.startsWith(LATEST) && ScheduleViews.find(request, topic).isPresent()) {
+      lookUp(request, topic)
+          .latest
+          .ifPresent(it -> json.getSchemaBuilder().setSubject(it.getSubject().getName()));
+    }
     if (format.equals(SUBJECT)) {
       String subject = request.field(role + "-subject").strip();
       if (subject.isEmpty()) {

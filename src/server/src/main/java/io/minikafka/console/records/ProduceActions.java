@@ -30,7 +30,10 @@ import java.util.stream.Stream;
 
 /** Produces a new or edited record, and resends a stored one. */
 final class ProduceActions {
+  private static final String JOB_KEY =
+      "It names the job, and replaces a waiting job of that name.";
   private static final String SAME_PARTITION = "With another topic or key, the key decides.";
+  private static final String SHOWN = "effects";
 
   private ProduceActions() {}
 
@@ -46,19 +49,20 @@ final class ProduceActions {
     FieldInput.Registered keySchema = key.lookUp(request, topic);
     FieldInput.Registered valueSchema = value.lookUp(request, topic);
 
-    Dialog dialog =
-        new Dialog(
-            original
-                .map(it -> "Edit a copy of offset " + it.getOffset())
-                .orElse("Produce to " + topic),
-            back(request));
+    boolean isJob = isSchedule(request);
+    boolean isNewJob = isJob && original.isEmpty();
+    String title =
+        original
+            .map(it -> isJob ? "Edit the job" : "Edit a copy of offset " + it.getOffset())
+            .orElse((isJob ? "Add a job to " : "Produce to ") + topic);
+    Dialog dialog = new Dialog(title, back(request));
     if (valueSchema.problem().isEmpty()) {
       value.decodeError().ifPresent(text -> dialog.add(new Alert(Tone.WARNING, text)));
     } else {
       dialog.add(new Alert(Tone.WARNING, "Schemas are not available. " + valueSchema.problem()));
     }
     original.ifPresent(_ -> dialog.add(topicField(request, origin)));
-    dialog.add(key.text()).add(value.text());
+    dialog.add(isJob ? key.text().suggesting("").explained(JOB_KEY) : key.text()).add(value.text());
     DueTime.produceField(request, original).ifPresent(dialog::add);
     dialog
         .add(
@@ -66,16 +70,20 @@ final class ProduceActions {
                 .suggesting("One per line: name=value")
                 .filledWith(original.map(it -> HeaderLines.format(it.getHeadersList())).orElse("")))
         .add(key.format(keySchema))
-        .add(value.format(valueSchema))
-        .add(
-            Field.text("to-partition", "Partition")
-                .suggesting(original.isPresent() && origin.isEmpty() ? "Same" : "By key")
-                .explained(original.isPresent() && origin.isEmpty() ? SAME_PARTITION : ""))
-        .add(partitionerField());
+        .add(value.format(valueSchema));
+    if (!isNewJob) {
+      boolean staysInTopic = original.isPresent() && origin.isEmpty();
+      dialog
+          .add(
+              Field.text("to-partition", "Partition")
+                  .suggesting(staysInTopic ? "Same" : "By key")
+                  .explained(staysInTopic ? SAME_PARTITION : ""))
+          .add(partitionerField());
+    }
     if (valueSchema.hasRegistry()) {
       Stream.of(key, value).flatMap(input -> input.subjectFields().stream()).forEach(dialog::add);
     }
-    return dialog.carry(Dialog.TOPIC_ID, topicId).submit("Produce");
+    return dialog.carry(Dialog.TOPIC_ID, topicId).submit(isNewJob ? "Add job" : "Produce");
   }
 
   private static Optional<FoundRecord> original(Request request) {
@@ -184,19 +192,32 @@ final class ProduceActions {
     new FieldInput(Role.VALUE, original).addTo(produce, request);
     DueTime.addTo(produce, request);
     original.ifPresent(_ -> produce.setEditOf(shownRecord(request)));
+    return reviewOrSend(request, produce.build(), original);
+  }
+
+  /** A review is repeated if the record would now do something else to a schedule's jobs. */
+  private static Response reviewOrSend(
+      Request request, RecordServiceProduceRequest produce, Optional<FoundRecord> original) {
+    Optional<NewJob> job =
+        ScheduleViews.find(request, produce.getTopic())
+            .map(_ -> new NewJob(request, produce, original));
     List<String> warnings =
-        request.isConfirmed()
-            ? List.of()
-            : call(request, produce.clone().setValidateOnly(true)).getWarningsList();
-    if (warnings.isEmpty()) {
-      return send(request, produce);
+        call(request, produce.toBuilder().setValidateOnly(true)).getWarningsList();
+    List<String> effects = job.map(NewJob::warnings).orElse(List.of());
+    String shown = String.join(" ", effects);
+    boolean isReviewed = request.isConfirmed() && request.field(SHOWN).equals(shown);
+    if (isReviewed || (warnings.isEmpty() && effects.isEmpty())) {
+      return send(request, produce, job);
     }
-    Dialog review = new Dialog("Produce this record?", back(request));
-    warnings.forEach(text -> review.add(Alert.warning(text)));
+    Dialog review =
+        new Dialog(job.isPresent() ? "Send this job?" : "Produce this record?", back(request));
+    Stream.concat(effects.stream(), warnings.stream()).map(Alert::warning).forEach(review::add);
     return review
-        .text("Go back to change the record, or to choose a schema as its format.")
+        .text(
+            warnings.isEmpty() ? "" : "Go back to change it, or to choose a schema as its format.")
         .review(request.form())
-        .destroy("Produce anyway");
+        .carry(SHOWN, shown)
+        .destroy(job.isPresent() ? "Send anyway" : "Produce anyway");
   }
 
   static Dialog askResend(Request request) {
@@ -223,7 +244,10 @@ final class ProduceActions {
   }
 
   static Response resend(Request request) {
-    return send(request, to(request).setResend(shownRecord(request)));
+    var produce = to(request).setResend(shownRecord(request)).build();
+    return ScheduleViews.find(request, produce.getTopic()).isPresent()
+        ? reviewOrSend(request, produce, Optional.of(RecordAddress.of(request).load(request)))
+        : send(request, produce, Optional.empty());
   }
 
   private static RecordLocation shownRecord(Request request) {
@@ -248,13 +272,14 @@ final class ProduceActions {
   }
 
   /** Returns to the topic that the visitor came from, who may be unable to read the other. */
-  private static Response send(Request request, RecordServiceProduceRequest.Builder produce) {
-    RecordServiceProduceResponse response = call(request, produce);
+  private static Response send(
+      Request request, RecordServiceProduceRequest produce, Optional<NewJob> job) {
+    RecordServiceProduceResponse response = call(request, produce.toBuilder());
     AppendedRecord done = response.getRecord();
-    return new Response.Redirect(
-            back(request),
-            "Appended to %s, partition %d, at offset %d."
-                .formatted(produce.getTopic(), done.getPartition(), done.getOffset()))
+    String appended =
+        "Appended to %s, partition %d, at offset %d."
+            .formatted(produce.getTopic(), done.getPartition(), done.getOffset());
+    return new Response.Redirect(back(request), job.map(NewJob::notice).orElse(appended))
         .warnings(request.isConfirmed() ? List.of() : response.getWarningsList());
   }
 }

@@ -8,6 +8,7 @@ import io.minikafka.admin.v1.Group;
 import io.minikafka.admin.v1.GroupServiceDescribeRequest;
 import io.minikafka.admin.v1.GroupServiceDescribeResponse;
 import io.minikafka.admin.v1.GroupServiceGrpc;
+import io.minikafka.admin.v1.JobState;
 import io.minikafka.console.http.Problem;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Alert;
@@ -20,6 +21,7 @@ import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
 import io.minikafka.console.view.Lag;
+import io.minikafka.console.view.ScheduleViews;
 import io.minikafka.console.view.SkipActions;
 import io.minikafka.console.view.Urls;
 import java.util.ArrayList;
@@ -37,6 +39,9 @@ final class RecordDetail {
   private final FieldFormats formats;
   private final FoundRecord record;
 
+  /** Present if the record is a job of a schedule. */
+  private final Optional<JobState> job;
+
   record Panel(List<Block> blocks, List<Link> actions) implements Block {
     @Override
     public String template() {
@@ -49,6 +54,10 @@ final class RecordDetail {
     this.address = RecordAddress.of(request);
     this.formats = FieldFormats.of(request.url());
     this.record = address.load(request);
+    this.job =
+        ScheduleViews.find(request, address.topic())
+            .filter(_ -> record.hasValue() && uncommitted(record).isEmpty())
+            .map(_ -> JobStates.of(request, record));
   }
 
   static Page show(Request request) {
@@ -65,10 +74,14 @@ final class RecordDetail {
   }
 
   private Page page() {
+    String position = "Partition %d, offset %d".formatted(address.partition(), address.offset());
+    Url list = Urls.topic(address.topic(), job.isPresent() ? "/jobs" : "/records");
     Page page =
-        new Page("Partition %d, offset %d".formatted(address.partition(), address.offset()))
+        new Page(
+                job.map(_ -> "Job " + new RecordCells(RecordQuery.of(request)).key(record).value())
+                    .orElse(position))
             .under("Topics", Url.of("topics"))
-            .under(address.topic(), formats.addTo(Urls.topic(address.topic(), "/records")))
+            .under(address.topic(), formats.addTo(list))
             .action(Link.button("Previous", address.url("/previous", request)))
             .action(Link.button("Next", address.url("/next", request)));
     actions().forEach(page::action);
@@ -77,21 +90,27 @@ final class RecordDetail {
     groupPosition().ifPresent(page::add);
     notEditable().ifPresent(page::add);
     Url here = address.url("/detail", request);
-    page.add(
-            Facts.tiles()
-                .add("Timestamp", RecordRow.time(record), record.getTimestampMs() + " ms")
-                .add(
-                    "Value size",
-                    Cell.bytes(record.getValue().getSizeBytes()).when(record.hasValue()))
-                .add("Headers", Cell.count(record.getHeaderCount()))
-                .add("Transaction", Cell.text(transaction())))
+    Facts tiles = Facts.tiles();
+    job.ifPresentOrElse(
+        state -> describeJob(state, tiles),
+        () -> tiles.add("Timestamp", RecordRow.time(record), record.getTimestampMs() + " ms"));
+    tiles
+        .add("Value size", Cell.bytes(record.getValue().getSizeBytes()).when(record.hasValue()))
+        .add("Headers", Cell.count(record.getHeaderCount()))
+        .add("Transaction", Cell.text(transaction()));
+    page.add(tiles)
         .add(key().choosing(formats.keyField(), here))
         .add(value().choosing(formats.valueField(), here));
     return record.getHeaderCount() == 0 ? page : page.add(RecordHeaders.of(record));
   }
 
+  private Facts describeJob(JobState state, Facts facts) {
+    return facts.add("State", JobStates.cell(state)).add("Due", RecordRow.time(record));
+  }
+
   private Panel panel() {
     List<Block> blocks = new ArrayList<>();
+    job.ifPresent(state -> blocks.add(describeJob(state, Facts.list(""))));
     uncommitted(record).ifPresent(blocks::add);
     notEditable().ifPresent(blocks::add);
     blocks.add(value());
@@ -122,7 +141,9 @@ final class RecordDetail {
       actions.add(Link.action("Resend", address.url("/resend", request)));
     }
     if (mayResend(request) && isEditable(record)) {
-      actions.add(Link.action("Edit and send", address.url("/produce", request)));
+      Url edit = address.url("/produce", request);
+      boolean waits = job.equals(Optional.of(JobState.JOB_STATE_WAITING));
+      actions.add(waits ? Link.action("Edit", edit).primary() : Link.action("Edit and send", edit));
     }
     return actions;
   }

@@ -14,6 +14,13 @@ public final class Sentence {
           "add --accept-loss", "check \"Accept loss\"",
           " with --at", " from the list");
 
+  /** The commands for a schedule, and their equivalents on its Jobs tab. */
+  private static final Map<String, String> COMMANDS =
+      Map.of(
+          "check 'minikafka schedule jobs [^']*'", "check its Jobs tab",
+          "run 'minikafka schedule resume [^']*'", "resume it",
+          "use 'minikafka schedule run'", "use \"Run now\"");
+
   /** A name keeps its case. The only setting that looks like a word is preallocate. */
   private static final Pattern ORDINARY_WORD =
       Pattern.compile("(?!preallocate\\b|minikafka\\b)[a-z]+(-[a-z]+)*[,:;]?(\\s|$)");
@@ -31,6 +38,9 @@ public final class Sentence {
     String text = message;
     for (var field : FIELDS.entrySet()) {
       text = text.replace(field.getKey(), field.getValue());
+    }
+    for (var command : COMMANDS.entrySet()) {
+      text = text.replaceAll(command.getKey(), command.getValue());
     }
     if (ORDINARY_WORD.matcher(text).lookingAt()) {
       text = Character.toUpperCase(text.charAt(0)) + text.substring(1);

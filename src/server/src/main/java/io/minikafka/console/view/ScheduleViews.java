@@ -4,10 +4,13 @@ import static io.minikafka.security.acl.Operation.READ;
 import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.minikafka.admin.v1.Schedule;
 import io.minikafka.admin.v1.ScheduleCause;
 import io.minikafka.admin.v1.ScheduleServiceGrpc;
 import io.minikafka.admin.v1.ScheduleServiceListRequest;
+import io.minikafka.admin.v1.TopicServiceGrpc;
+import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Alert;
@@ -28,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class ScheduleViews {
   /** The config that makes a topic a schedule. */
   public static final String TARGET = "schedule.target.topic";
+
+  private static final long MAX_CHECKED_BYTES = 64 << 20;
 
   private ScheduleViews() {}
 
@@ -98,17 +103,43 @@ public final class ScheduleViews {
   }
 
   /** Why the schedule delivers no jobs; empty if it does. */
-  public static List<Alert> problems(Request request, Schedule schedule) {
-    String name = schedule.getTopic();
-    boolean needsTarget =
-        hasNoTarget(schedule)
-            || schedule.getCause() == ScheduleCause.SCHEDULE_CAUSE_TARGET_MISSING
-            || schedule.getCause() == ScheduleCause.SCHEDULE_CAUSE_TARGET_UNUSABLE;
-    Link remedy =
-        needsTarget
-            ? Link.action("Set target", Urls.topic(name, "/configure").with("key", TARGET))
-            : null;
-    return problem(schedule, remedy).stream().toList();
+  public static List<Alert> problems(Schedule schedule) {
+    return problem(schedule, remedy(schedule)).stream().toList();
+  }
+
+  /** The action that lets a schedule deliver again, if the console has one. */
+  public static @Nullable Link remedy(Schedule schedule) {
+    if (hasNoTarget(schedule)
+        || schedule.getCause() == ScheduleCause.SCHEDULE_CAUSE_TARGET_MISSING
+        || schedule.getCause() == ScheduleCause.SCHEDULE_CAUSE_TARGET_UNUSABLE) {
+      Url configure = Urls.topic(schedule.getTopic(), "/configure");
+      return Link.action("Set target", configure.with("key", TARGET));
+    }
+    return schedule.getPaused() ? pauseOrResume(schedule) : null;
+  }
+
+  /**
+   * False if the broker would refuse to convert the request's topic. It reads all records to decide
+   * that, so a large topic is checked only after the visitor has asked for it.
+   */
+  static boolean mayConvert(Request request, long topicBytes) {
+    var trial =
+        TopicServiceUpdateConfigRequest.newBuilder()
+            .setName(request.name())
+            .putSet(TARGET, "")
+            .setAllowScheduleConversion(true)
+            .setValidateOnly(true);
+    if (request.offers().readOnly() || !request.offers().allows(trial)) {
+      return false;
+    }
+    try {
+      return topicBytes > MAX_CHECKED_BYTES
+          || TopicServiceGrpc.newBlockingStub(request.admin())
+              .updateConfig(trial.build())
+              .hasTopic();
+    } catch (StatusRuntimeException _) {
+      return false;
+    }
   }
 
   static Optional<Alert> problem(Schedule schedule, @Nullable Link remedy) {

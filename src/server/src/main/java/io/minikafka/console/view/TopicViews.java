@@ -264,7 +264,7 @@ public final class TopicViews {
     List<Block> blocks = new ArrayList<>();
     ScheduleViews.find(request, request.name())
         .ifPresent(schedule -> {
-          blocks.addAll(ScheduleViews.problems(request, schedule));
+          blocks.addAll(ScheduleViews.problems(schedule));
           blocks.add(ScheduleViews.describe(schedule, Facts.list("Schedule")));
         });
     return blocks;
@@ -400,7 +400,8 @@ public final class TopicViews {
           setting -> Cell.actions(Link.action("Edit", edit.with("key", setting.getKey()))));
       if (topic.getPartitionsCount() == 1
           && ScheduleViews.find(request, name).isEmpty()
-          && readers(request, name).isEmpty()) {
+          && readers(request, name).isEmpty()
+          && ScheduleViews.mayConvert(request, bytes(topic.getPartitionsList()))) {
         page.action(Link.action("Convert to schedule", Urls.topic(name, "/jobs/convert")));
       }
     }

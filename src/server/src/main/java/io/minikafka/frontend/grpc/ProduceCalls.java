@@ -131,12 +131,18 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
     CompletableFuture<Optional<String>> warning = completedFuture(Optional.empty());
     if ((key ? record.hasKey() : record.hasValue()) && controls.schemas().isPresent()) {
       ByteString bytes = key ? record.getKey() : record.getValue();
-      warning =
-          controls
-              .schemas()
-              .get()
-              .encoder()
-              .check(target, bytes.asReadOnlyByteBuffer(), request.getValidateOnly());
+      RecordEncoder encoder = controls.schemas().get().encoder();
+      // The workers of a schedule's target expect that topic's subject.
+      Optional<String> jobTarget =
+          controls.topics().scheduleWarnings(caller).target(target.topic());
+      for (String topic : Stream.concat(Stream.of(target.topic()), jobTarget.stream()).toList()) {
+        var checked =
+            encoder.check(
+                new RecordEncoder.Target(topic, role, target.headers()),
+                bytes.asReadOnlyByteBuffer(),
+                request.getValidateOnly());
+        warning = warning.thenCombine(checked, (first, next) -> first.or(() -> next));
+      }
     }
     return warning.thenApply(text -> Result.done(new Prepared(Optional.empty(), text)));
   }

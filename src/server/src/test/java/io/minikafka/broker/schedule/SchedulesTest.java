@@ -207,10 +207,11 @@ class SchedulesTest {
 
   @Test
   void recordsWithoutAKeyOrWithAWrongUnitAreRefused() throws Exception {
-    assertInstanceOf(InvalidRecordException.class, sendError(null, nowMs));
+    Throwable keyless = assertInstanceOf(InvalidRecordException.class, sendError(null, nowMs));
+    assertTrue(keyless.getMessage().contains("A job needs a key"), keyless::getMessage);
     for (long wrong : new long[] {nowMs / 1000, nowMs * 1000, nowMs + 367 * DAY_MS}) {
       Throwable error = assertInstanceOf(InvalidTimestampException.class, sendError("k", wrong));
-      assertTrue(error.getMessage().contains("due time in milliseconds"), error::getMessage);
+      assertTrue(error.getMessage().contains("within 366 days"), error::getMessage);
     }
     send("k", "v", nowMs + 365 * DAY_MS);
 

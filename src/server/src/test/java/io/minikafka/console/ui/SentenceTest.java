@@ -20,6 +20,8 @@ class SentenceTest {
           did you mean flush.ms?             | Did you mean flush.ms?
           add --accept-loss to restore it    | Check "Accept loss" to restore it.
           choose another one with --at       | Choose another one from the list.
+          run 'minikafka schedule resume a'  | Resume it.
+          check 'minikafka schedule jobs a'  | Check its Jobs tab.
           """)
   void aMessageBecomesASentenceAndNamesKeepTheirCase(String message, String shown) {
     assertEquals(shown, Sentence.of(message));
