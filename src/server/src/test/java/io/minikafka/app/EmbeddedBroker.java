@@ -269,7 +269,7 @@ public final class EmbeddedBroker implements AutoCloseable {
   }
 
   /** From now on, writes to the matching files fail, also to open ones. */
-  void failWritesForLackOfSpace(Predicate<Path> files) {
+  public void failWritesForLackOfSpace(Predicate<Path> files) {
     bench.disk.beforeWrite =
         file -> {
           if (files.test(file)) {

@@ -402,24 +402,19 @@ class BatchTest {
 
   @Test
   void reportsEachJobIfAPartitionFails() {
-    useTopic(2, "segment.bytes", "1048576");
-    String large = each(8, "{\"key\":\"%d\",\"value\":\"" + "x".repeat(200_000) + "\"}");
-    ok(send(large));
-    // The second batch needs a new segment.
-    broker.noSpaceFor(file -> file.toString().contains(topicId + "/1/"));
-    HttpResponse<String> response;
-    try {
-      response = send(large);
-    } finally {
-      broker.noSpaceFor(_ -> false);
-    }
+    useTopic(2);
+    String keyed = each(8, "{\"key\":\"%d\",\"value\":\"\"}");
+    List<JsonObject> placed = jobs(ok(send(keyed)));
+    broker.failWritesForLackOfSpace(file -> file.toString().contains(topicId + "/1/"));
+    HttpResponse<String> response = send(keyed);
+    broker.failWritesForLackOfSpace(_ -> false);
 
     assertError(503, topic + "-1", response);
     List<JsonObject> jobs = jobs(new JsonObject(response.body()));
-    assertEquals(8, jobs.size());
+    assertEquals(
+        placed.stream().map(job -> job.getInteger("partition") == 1).toList(),
+        jobs.stream().map(job -> job.containsKey("error")).toList());
     assertEquals(records() - 8, jobs.stream().filter(job -> job.containsKey("offset")).count());
-    assertEquals(16 - records(), jobs.stream().filter(job -> job.containsKey("error")).count());
-    assertTrue(records() > 8);
   }
 
   private static String each(int count, String format) {
