@@ -19,9 +19,8 @@ import java.util.stream.Stream;
  */
 final class GroupPartitions {
   /**
-   * A group without members that has left more partitions of a topic without a commit has probably
-   * chosen its partitions itself, so it lags only where it has committed. Otherwise each of many
-   * abandoned groups would cost a lookup for every partition of a wide topic.
+   * If a group without members has more partitions of a topic without a commit, they are not
+   * listed. The lag lookup adds them, and limits what many abandoned groups on a wide topic cost.
    */
   private static final int MAX_UNCOMMITTED = 100;
 

@@ -101,6 +101,7 @@ final class SomeLag {
         OptionalLong.empty(),
         "",
         Optional.empty(),
-        OptionalLong.empty());
+        OptionalLong.empty(),
+        0);
   }
 }

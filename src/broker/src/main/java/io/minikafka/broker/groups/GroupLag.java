@@ -33,10 +33,10 @@ public record GroupLag(
         lastUsedMs,
         partitions.stream().mapToLong(one -> one.lagRecords().orElse(0)).sum(),
         (int) partitions.stream().filter(one -> one.lagRecords().isEmpty()).count(),
-        (int)
-            partitions.stream()
-                .filter(one -> one.commit().isEmpty() && one.offline().isEmpty())
-                .count(),
+        partitions.stream()
+            .filter(one -> one.commit().isEmpty() && one.offline().isEmpty())
+            .mapToInt(one -> 1 + one.omitted())
+            .sum(),
         partitions.stream().flatMapToLong(one -> one.lagMs().stream()).max(),
         partitions.stream().mapToLong(one -> one.inFlight().orElse(0)).sum(),
         List.copyOf(partitions));

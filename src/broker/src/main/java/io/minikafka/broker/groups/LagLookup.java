@@ -14,13 +14,16 @@ import io.minikafka.topic.Topics;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -38,6 +41,12 @@ import java.util.function.LongSupplier;
  */
 final class LagLookup {
   static final int LOOKUPS_AT_ONCE = 64;
+
+  /**
+   * Limits the entries that a call adds to {@link GroupDescription#partitions}. Each costs a
+   * lookup, and many abandoned groups on a wide topic would need millions.
+   */
+  private static final int MAX_ADDED_ENTRIES = 5_000;
 
   private final Topics topics;
   private final InstantSource wallClock;
@@ -72,9 +81,22 @@ final class LagLookup {
     return run.result;
   }
 
-  /** One partition that a group reads, with its owner and its commit. */
+  /**
+   * One partition that a group reads, with its owner and its commit.
+   *
+   * @param omitted see {@link PartitionLag#omitted}
+   */
   private record Reading(
-      TopicPartition name, Partition partition, String owner, Optional<CommittedOffset> commit) {}
+      TopicPartition name,
+      Partition partition,
+      String owner,
+      Optional<CommittedOffset> commit,
+      List<Partition> omitted) {
+    static Reading uncommitted(Topic topic, Partition partition, List<Partition> omitted) {
+      var name = new TopicPartition(topic.name(), partition.id().partition());
+      return new Reading(name, partition, "", Optional.empty(), omitted);
+    }
+  }
 
   /** One call of {@link #of} in progress. Only one thread at a time runs it. */
   private final class Run {
@@ -86,6 +108,7 @@ final class LagLookup {
     private Iterator<Reading> readings = List.<Reading>of().iterator();
     private List<PartitionLag> partitions = new ArrayList<>();
     private int lookups;
+    private int addedEntries;
 
     Run(List<GroupDescription> groups) {
       this.groups = groups.iterator();
@@ -123,8 +146,34 @@ final class LagLookup {
           ended -> done.add(GroupLag.of(ended.summary(), ended.lastUsedMs(), partitions)));
       group = groups.hasNext() ? Optional.of(groups.next()) : Optional.empty();
       partitions = new ArrayList<>();
-      readings = group.map(next -> readings(next).iterator()).orElse(readings);
+      readings = group.map(next -> allReadings(next).iterator()).orElse(readings);
       return group.isPresent();
+    }
+
+    /** Covers every partition of the group's topics, sorted by topic and number. */
+    private List<Reading> allReadings(GroupDescription group) {
+      List<Reading> all = readings(group);
+      Set<PartitionId> listed = new HashSet<>(group.partitions());
+      listed.stream()
+          .map(PartitionId::topicId)
+          .distinct()
+          .flatMap(id -> topics.topic(id).filter(Topic::isConsumable).stream())
+          .forEach(topic -> all.addAll(unlisted(topic, listed)));
+      all.sort(Comparator.comparing(Reading::name));
+      return all;
+    }
+
+    /** Beyond the limit, the partition with the most offsets stands for the others. */
+    private List<Reading> unlisted(Topic topic, Set<PartitionId> listed) {
+      List<Partition> rest = new ArrayList<>(topic.partitions());
+      rest.removeIf(one -> listed.contains(one.id()));
+      if (addedEntries < MAX_ADDED_ENTRIES || rest.isEmpty()) {
+        addedEntries += rest.size();
+        return rest.stream().map(one -> Reading.uncommitted(topic, one, List.of())).toList();
+      }
+      Partition largest = Collections.max(rest, Comparator.comparingLong(LagLookup::offsets));
+      rest.remove(largest);
+      return List.of(Reading.uncommitted(topic, largest, rest));
     }
 
     private PartitionLag lag(Reading reading) {
@@ -141,20 +190,22 @@ final class LagLookup {
           now.isOffline()
               ? Unread.NOT_KNOWN
               : unread(name, partition, position, now, highWatermark);
+      long omitted = reading.omitted.stream().mapToLong(LagLookup::offsets).sum();
       return new PartitionLag(
           reading.name,
           reading.owner,
           reading.commit,
           now.start(),
           highWatermark,
-          unread.records,
+          omitted == 0 ? unread.records : OptionalLong.of(unread.records.orElse(0) + omitted),
           unread.ms,
           reading.commit.map(commit -> deletedUnread(commit, partition, now.start())).orElse(0L),
           unread.deletionInMs,
           unread.outlook.afterBytes(),
           now.offline(),
           partition.transactions().open().stream().findFirst(),
-          inFlight(group.orElseThrow(), partition.id()));
+          inFlight(group.orElseThrow(), partition.id()),
+          reading.omitted.size());
     }
 
     private static OptionalLong inFlight(GroupDescription group, PartitionId partition) {
@@ -208,6 +259,11 @@ final class LagLookup {
     }
   }
 
+  private static long offsets(Partition partition) {
+    PartitionStore.Snapshot now = partition.snapshot();
+    return now.isOffline() ? 0 : Math.max(0, partition.highWatermark() - now.start());
+  }
+
   private static long deletedUnread(CommittedOffset commit, Partition partition, long logStart) {
     long end = partition.transactionIndex().deletedRecordsEnd(logStart);
     return Math.max(0, end - commit.offset()) - commit.finishedBetween(0, end);
@@ -243,7 +299,7 @@ final class LagLookup {
     }
   }
 
-  /** Returns the group's partitions that still exist, sorted by topic and number. */
+  /** Returns the group's partitions that still exist. */
   private List<Reading> readings(GroupDescription group) {
     Map<PartitionId, Optional<CommittedOffset>> commits = new HashMap<>();
     group.commits().forEach(fetched -> commits.put(fetched.partition(), fetched.commit()));
@@ -261,10 +317,10 @@ final class LagLookup {
                 new TopicPartition(topic.orElseThrow().name(), id.partition()),
                 partition.get(),
                 owners.getOrDefault(id, ""),
-                commits.getOrDefault(id, Optional.empty())));
+                commits.getOrDefault(id, Optional.empty()),
+                List.of()));
       }
     }
-    readings.sort(Comparator.comparing(Reading::name));
     return readings;
   }
 }

@@ -28,6 +28,8 @@ import java.util.OptionalLong;
  * @param blocking the oldest open transaction, at which committed reads stop
  * @param inFlight the number of records that members hold and have not acknowledged; empty unless
  *     the group is a share group
+ * @param omitted the number of other partitions of the topic, all without a commit, that have no
+ *     entry of their own. {@code lagRecords} includes theirs
  */
 public record PartitionLag(
     TopicPartition partition,
@@ -42,7 +44,8 @@ public record PartitionLag(
     OptionalLong deletionInBytes,
     String offline,
     Optional<OpenTransaction> blocking,
-    OptionalLong inFlight) {
+    OptionalLong inFlight,
+    int omitted) {
 
   /**
    * Whether the lag counts from a commit. Any other lag is only an upper bound, and must not raise

@@ -75,7 +75,8 @@ class LagFeedTest {
         OptionalLong.empty(),
         "",
         Optional.empty(),
-        OptionalLong.empty());
+        OptionalLong.empty(),
+        0);
   }
 
   private LagReport report(CompletableFuture<Result<Optional<LagReport>>> answer) {

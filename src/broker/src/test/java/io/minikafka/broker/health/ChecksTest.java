@@ -207,7 +207,8 @@ class ChecksTest {
             none,
             "",
             Optional.empty(),
-            none);
+            none,
+            0);
     return ClientChecks.lag("g", _ -> false, List.of(partition), access)
         .map(Finding::message)
         .toList();

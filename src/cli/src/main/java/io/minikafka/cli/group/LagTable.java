@@ -33,7 +33,12 @@ final class LagTable {
     rows.getLast()[cells.length] =
         Formats.orDash(lag.hasInFlightRecords(), lag.getInFlightRecords());
     hasShareGroup |= lag.hasInFlightRecords();
-    partitions++;
+    partitions += 1 + lag.getOmittedPartitionCount();
+    if (lag.getOmittedPartitionCount() > 0) {
+      notes.add(
+          "the lag of %s-%d includes other partitions without a commit; 'minikafka group describe' lists them"
+              .formatted(lag.getTopic(), lag.getPartition()));
+    }
     if (!lag.getOfflineReason().isEmpty()) {
       notes.add(
           "%s-%d is offline: %s"

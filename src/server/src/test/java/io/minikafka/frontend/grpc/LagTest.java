@@ -458,13 +458,27 @@ class LagTest {
   }
 
   @Test
-  void groupWithoutMembersOmitsMoreThanAHundredPartitionsWithoutACommit() {
-    create("orders", 102, Map.of());
+  void groupsWithoutMembersLagInEveryPartitionOfAWideTopic() {
+    create("orders", 202, Map.of());
+    List.of(7, 9, 9).forEach(partition -> append("orders", partition, 10));
     commit(GROUP, "orders", 0, 0);
-    assertEquals(1, describe().getPartitionsCount());
+    assertEquals(202, describe().getPartitionsCount());
+    assertEquals(3, describe().getGroup().getTotalLagRecords());
 
-    commit(GROUP, "orders", 1, 0);
-    assertEquals(102, describe().getPartitionsCount());
+    for (int i = 0; i < 29; i++) {
+      commit("abandoned-" + i, "orders", 0, 0);
+    }
+    var parts = groups.watchLag(GroupServiceWatchLagRequest.getDefaultInstance());
+    List<PartitionLag> entries = new ArrayList<>();
+    for (boolean more = true; more; ) {
+      var part = parts.next();
+      part.getGroupsList().forEach(group -> entries.addAll(group.getPartitionsList()));
+      more = part.getMore();
+    }
+    assertEquals(30 * 3, entries.stream().mapToLong(PartitionLag::getLagRecords).sum());
+    assertEquals(
+        30 * 202, entries.stream().mapToInt(one -> 1 + one.getOmittedPartitionCount()).sum());
+    assertEquals(25 * 202 + 5 * 2, entries.size());
   }
 
   @Test

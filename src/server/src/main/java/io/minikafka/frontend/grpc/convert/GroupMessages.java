@@ -149,6 +149,7 @@ public final class GroupMessages {
             .setLogStartOffset(lag.logStart())
             .setHighWatermark(lag.highWatermark())
             .setDeletedUnreadRecords(lag.deletedUnread())
+            .setOmittedPartitionCount(lag.omitted())
             .setOfflineReason(lag.offline());
     lag.commit()
         .ifPresent(commit ->
