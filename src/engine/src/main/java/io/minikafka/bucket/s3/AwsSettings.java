@@ -41,8 +41,8 @@ final class AwsSettings extends Environment {
         readProfile("AWS_SHARED_CREDENTIALS_FILE", "credentials", ProfileFile.Type.CREDENTIALS);
     if (!found && !profileName().equals("default")) {
       throw new IllegalArgumentException(
-          "AWS_PROFILE is '%s', but neither the credentials file nor the config file has that profile"
-              .formatted(Printable.of(profileName())));
+          "%s is '%s', but neither the credentials file nor the config file has that profile"
+              .formatted(profileVariable(), Printable.of(profileName())));
     }
   }
 
@@ -51,7 +51,12 @@ final class AwsSettings extends Environment {
   }
 
   String profileName() {
-    return variable("AWS_PROFILE").orElse("default");
+    return variable(profileVariable()).orElse("default");
+  }
+
+  /** The order of the AWS CLI 2 and of the SDK for Go. */
+  private String profileVariable() {
+    return variable("AWS_PROFILE").isPresent() ? "AWS_PROFILE" : "AWS_DEFAULT_PROFILE";
   }
 
   Optional<String> property(String name) {

@@ -99,12 +99,30 @@ class AwsSettingsTest {
     "AWS_CA_BUNDLE=/absent,AWS_CA_BUNDLE",
     "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=yes,true or false",
     "AWS_REGION= AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true,AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=false",
-    "AWS_PROFILE=prod,AWS_PROFILE is 'prod'"
+    "AWS_PROFILE=prod,AWS_PROFILE is 'prod'",
+    "AWS_DEFAULT_PROFILE=prod,AWS_DEFAULT_PROFILE is 'prod'"
   })
   void namesABadVariable(String changes, String expected) {
     Map<String, String> environment = S3Server.environment(1);
     environment.putAll(parse(changes));
     assertRejected(expected, () -> Buckets.open("s3://logs", environment));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'','',us-east-1", "'',b,eu-b-1", "a,b,eu-a-1", "default,b,us-east-1"})
+  void choosesTheProfileAsTheAwsCliDoes(
+      String profile, String defaultProfile, String region, @TempDir Path dir) throws IOException {
+    Path config =
+        Files.writeString(
+            dir.resolve("config"),
+            "[default]\nregion=us-east-1\n[profile a]\nregion=eu-a-1\n[profile b]\nregion=eu-b-1\n");
+    var settings =
+        new AwsSettings(
+            Map.of(
+                "AWS_CONFIG_FILE", config.toString(),
+                "AWS_PROFILE", profile,
+                "AWS_DEFAULT_PROFILE", defaultProfile));
+    assertEquals(region, settings.region().orElseThrow());
   }
 
   @Test
