@@ -176,10 +176,26 @@ public final class RecordAppender {
 
   /** Adds a record that the caller has encoded, in memory that it keeps until the append ends. */
   public Optional<Refusal> add(RawRecord record, BatchCheck encoded) {
+    if (isJobWithEmptyKey(record)) {
+      return Optional.of(
+          Refusal.invalid(
+              "key",
+              "the key is empty, so jobs in the schedule '%s' would replace each other; give each job its own key, or none"
+                  .formatted(topic.name())));
+    }
     return switch (place(record)) {
       case Result.Done<Integer>(Integer partition) -> add(partition, encoded);
       case Result.Refused<Integer>(Refusal why) -> Optional.of(why);
     };
+  }
+
+  /** An unset variable gives such a key. A tombstone passes, to cancel a job that is stored. */
+  private boolean isJobWithEmptyKey(RawRecord record) {
+    ByteBuffer key = record.key();
+    return key != null
+        && !key.hasRemaining()
+        && record.value() != null
+        && topic.entry().own().isSchedule();
   }
 
   private Result<Integer> place(RawRecord record) {

@@ -285,7 +285,7 @@ public final class ProduceCommand extends BaseCommand implements Change {
         record -> {
           if (outcome.failure() == null) {
             ProducerRecord timed = timestamp == null ? record : record.at(timestamp);
-            guard.checkValue(timed);
+            guard.checkRecord(timed);
             var callback = outcome.of(record.value().map(value -> value.length).orElse(0));
             try {
               producer.send(placeByKey(timed, producer), callback);

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Stops the mistakes with which {@code produce} would run a job at once. The data port says which
- * topics are schedules, because the HTTP port is often unknown. One thread.
+ * Stops the mistakes with which {@code produce} would run a job at once, or lose it. The data port
+ * says which topics are schedules, because the HTTP port is often unknown. One thread.
  */
 final class ScheduleGuard {
   private static final String MAX_AHEAD = "message.timestamp.after.max.ms";
@@ -70,8 +70,16 @@ final class ScheduleGuard {
     }
   }
 
-  /** An empty line looks like a cancellation, but it would replace the job with one that is due. */
-  void checkValue(ProducerRecord record) throws IOException {
+  void checkRecord(ProducerRecord record) throws IOException {
+    // An unset variable gives an empty key. A tombstone passes, to cancel a job that is stored.
+    if (isSchedule
+        && record.value().isPresent()
+        && record.key().filter(key -> key.length == 0).isPresent()) {
+      throw new IOException(
+          "the key is empty, so jobs in the schedule %s would replace each other; give each job its own key, or none"
+              .formatted(topic));
+    }
+    // An empty line looks like a cancellation, but it would replace the job with one that is due.
     if (isSchedule
         && record.timestamp().isEmpty()
         && record.key().isPresent()

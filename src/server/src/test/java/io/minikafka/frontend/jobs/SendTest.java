@@ -32,6 +32,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -203,6 +204,19 @@ class SendTest {
     assertEquals(200, server.post(LATER + "?key=empty&at=now", "").statusCode());
     assertEquals(200, server.post(LATER + "?key=empty", "job").statusCode());
     assertEquals(200, server.post(MAILS + "?key=empty", "").statusCode());
+  }
+
+  @Test
+  void refusesAnEmptyKeyOnlyForANewJobOfASchedule() throws Exception {
+    assertError(400, "key is empty", server.post(LATER + "?key=&at=now", "job"));
+    assertEquals(200, server.post(MAILS + "?key=", "job").statusCode());
+
+    try (var producer = broker.producer()) {
+      long due = System.currentTimeMillis() + 3_600_000;
+      producer.send(new ProducerRecord<>("mails.later", 0, due, new byte[0], new byte[1])).get();
+    }
+    var cancelled = described("mails.later", server.post(LATER + "?key=&null=true", ""));
+    assertEquals(" true", cancelled.get(JobHeaders.KEY) + " " + cancelled.get(JobHeaders.NULL));
   }
 
   @Test

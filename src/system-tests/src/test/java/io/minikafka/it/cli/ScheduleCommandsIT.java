@@ -14,7 +14,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,6 +95,29 @@ class ScheduleCommandsIT {
       assertWarns(
           "'jbos' does not exist",
           rig.run("topic", "create", "other", "--config", "schedule.target.topic=jbos"));
+    }
+  }
+
+  @Test
+  void produceRefusesAnEmptyKeyButAStoredJobCanBeCancelled() throws Exception {
+    try (var rig = new CommandLineRig(dir)) {
+      rig.ok("topic", "create", "jobs");
+      rig.ok("topic", "create", "later", "--config", "schedule.target.topic=jobs");
+      String job = Files.writeString(dir.resolve("job"), ":x\n").toString();
+      assertFails("key is empty", rig.run("produce", "later", "--file", job, "--key", ""));
+      assertFails("key is empty", rig.run("produce", "later", "--file", job, "--key-separator=:"));
+      rig.ok("produce", "jobs", "--file", job, "--key", "");
+      rig.ok("produce", "later", "--file", job, "--key", "", "--null-value", ":x");
+
+      Map<String, Object> config = Map.of("bootstrap.servers", "127.0.0.1:" + rig.broker().port());
+      try (var kafka =
+          new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+        long due = System.currentTimeMillis() + 3_600_000;
+        kafka.send(new ProducerRecord<>("later", 0, due, "", "stored")).get();
+      }
+      assertContains("stored", rig.ok("schedule", "jobs", "later", "--output=json"));
+      rig.ok("schedule", "cancel", "later", "");
+      assertEquals("", rig.ok("schedule", "jobs", "later", "--output=json"));
     }
   }
 
