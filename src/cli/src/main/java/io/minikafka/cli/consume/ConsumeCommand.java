@@ -1,5 +1,6 @@
 package io.minikafka.cli.consume;
 
+import io.minikafka.Counted;
 import io.minikafka.TopicPartition;
 import io.minikafka.cli.option.BrokerOption;
 import io.minikafka.cli.option.OutputOption;
@@ -16,6 +17,7 @@ import io.minikafka.text.DisplayFormat;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -44,8 +46,8 @@ import picocli.CommandLine.Spec;
       "",
       "Without --follow, the command stops at the end offsets that it found at startup.",
       "",
-      "With --group, members share the partitions and commit their start offsets and what they"
-          + " print, so the next run resumes there. If the reader closes the pipe, as head does,"
+      "With --group, members share the partitions and commit their start offsets and the output"
+          + " that has been read, so the next run resumes there. If the reader closes the pipe, as head does,"
           + " the last 1 MiB of output repeats. The command exits when the whole group has committed"
           + " the end offsets. --from applies only to partitions without a committed offset."
           + " Partitions and matching topics added after the group's first run are read from"
@@ -108,9 +110,8 @@ public final class ConsumeCommand implements Callable<Integer> {
             .losses(this::lost)
             .build();
     try (Consumer consumer = Consumer.open(settings)) {
-      consume(consumer, client, member, printer);
+      return consume(consumer, client, member, printer);
     }
-    return 0;
   }
 
   private void lost(TopicPartition partition, long from, long to) {
@@ -136,7 +137,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     }
   }
 
-  private void consume(
+  private int consume(
       Consumer consumer,
       ClientSettings client,
       Optional<GroupSettings> member,
@@ -164,7 +165,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     if (member.isEmpty()) {
       loop.assign(existing);
       loop.run(() -> loop.assign(selected(consumer, topics)));
-      return;
+      return 0;
     }
     range.checkCommitted(member.get().group());
     try (Interruption _ = new Interruption(consumer::wakeup)) {
@@ -174,19 +175,31 @@ public final class ConsumeCommand implements Callable<Integer> {
         consumer.subscribe(topics, member.get(), loop);
       }
       loop.run(() -> {});
+      int exitCode = reportRepeats(loop);
       // Closed here, so that an interrupted process waits until it has left the group.
       consumer.close();
+      return exitCode;
     } catch (OffsetOutOfRangeException e) {
       throw ConsumeRange.committedOutOfRange(
           member.get().group(), e.partition(), e.position(), e.logStart(), e.highWatermark());
     }
+  }
+
+  /** Returns the exit code. */
+  private int reportRepeats(ConsumeLoop loop) {
+    PrintWriter err = spec.commandLine().getErr();
     if (loop.repeats()) {
-      spec.commandLine()
-          .getErr()
-          .println(
-              "note: the pipe was closed, so the next run repeats the last 1 MiB of output;"
-                  + " use --max to consume only some records");
+      err.println(
+          "note: the pipe was closed, so the next run repeats the last 1 MiB of output;"
+              + " use --max to consume only some records");
+    } else if (loop.unreadCount() > 0) {
+      err.println(
+          "minikafka consume: the reader has left %s in the pipe, which the next run repeats;"
+                  .formatted(Counted.of(loop.unreadCount(), "record"))
+              + " read the output while the command runs, or redirect it to a file");
+      return 1;
     }
+    return 0;
   }
 
   private Optional<Pattern> compiled() {

@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The poll loop of {@code consume}. In a group it commits each partition's start position and then
- * whatever has been flushed to the output. If the reader closes the pipe, the run ends, and commits
- * the start of the {@link OutputTail} instead, in the partitions that it still owns.
+ * whatever has been flushed to the output and has left its pipe. If the reader closes the pipe, the
+ * run ends, and commits the start of the {@link OutputTail} instead, in the partitions that it
+ * still owns.
  *
  * <p>A bounded run ends when every partition has reached its end offset. In a group that is judged
  * by committed offsets, including other members', so the run takes over from a member that dies.
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConsumeLoop implements RebalanceListener {
   private static final Duration POLL = Duration.ofMillis(250);
+  private static final Duration POLL_FOR_READER = Duration.ofMillis(20);
   private static final long LOOKUP_INTERVAL_NANOS = 500_000_000;
 
   private final Consumer consumer;
@@ -90,16 +92,13 @@ final class ConsumeLoop implements RebalanceListener {
    */
   void run(Runnable discover) throws IOException {
     try {
-      while (!isDone() && !(inGroup && pipe.isClosed())) {
+      // It also polls while it waits for the reader, to keep the partitions.
+      while (!isDone() && !(inGroup && isReaderGone())) {
         if (ends == null && isLookupDue()) {
           discover.run();
         }
-        print(damage.poll(consumer, POLL));
+        print(damage.poll(consumer, unreadCount() > 0 ? POLL_FOR_READER : POLL));
         commitUnlessLost();
-      }
-      // Polling keeps the partitions, which a rewind needs.
-      while (mayRewind() && pipe.isReaderBusy(printer.writtenBytes())) {
-        print(damage.poll(consumer, Duration.ZERO));
       }
     } catch (WakeupException e) {
       // A signal ends the run after the commit below.
@@ -109,7 +108,8 @@ final class ConsumeLoop implements RebalanceListener {
         throw e;
       }
     }
-    if (mayRewind()) {
+    if (inGroup && printer.writtenBytes() > 0) {
+      pipe.awaitEmpty();
       pipe.awaitExit();
     }
     try {
@@ -120,8 +120,14 @@ final class ConsumeLoop implements RebalanceListener {
     }
   }
 
-  private boolean mayRewind() {
-    return inGroup && printer.writtenBytes() > 0;
+  /** A run that follows has no end that its reader could wait for. */
+  private boolean isReaderGone() {
+    return pipe.isClosed() || (pipe.isIgnored(printer.writtenBytes()) && ends != null);
+  }
+
+  /** The number of printed records that were still in the pipe at the last commit. */
+  long unreadCount() {
+    return printer.tail().unreadCount(owned);
   }
 
   /** Whether the reader has closed the pipe, so that the next run repeats records. */
@@ -150,7 +156,8 @@ final class ConsumeLoop implements RebalanceListener {
     // The consumer's position also covers offsets without records: compacted, lost or skipped.
     owned.forEach(partition -> positions.put(partition, consumer.position(partition)));
     if (printer.isFull()) {
-      ends = uncommitted();
+      ends = new HashMap<>(positions);
+      retainUncommitted(ends);
     }
     pauseFinished();
   }
@@ -208,19 +215,25 @@ final class ConsumeLoop implements RebalanceListener {
     return offsets;
   }
 
-  private Map<TopicPartition, Long> uncommitted() {
-    Map<TopicPartition, Long> offsets = new HashMap<>(positions);
+  private void retainUncommitted(Map<TopicPartition, Long> offsets) {
     offsets.keySet().retainAll(owned);
     offsets.entrySet().removeAll(committed.entrySet());
-    return offsets;
   }
 
   private void commit() {
+    // In this order, because a reader may take more just before it exits.
+    boolean isClosed = inGroup && pipe.isClosed();
+    printer.tail().markRead(printer.writtenBytes() - (inGroup ? pipe.unreadBytes() : 0));
     if (inGroup) {
-      if (pipe.isClosed()) {
+      // A reader drops only what follows the records that it wants, so never the only one.
+      if (isClosed && (!printer.wantsOneRecord() || unreadCount() > 0)) {
         rewind();
       }
-      Map<TopicPartition, Long> offsets = uncommitted();
+      Map<TopicPartition, Long> offsets = new HashMap<>(positions);
+      if (!isClosed) {
+        offsets.putAll(printer.tail().firstUnread());
+      }
+      retainUncommitted(offsets);
       Map<TopicPartition, CommittedOffset> request = new HashMap<>();
       offsets.forEach((partition, offset) -> request.put(partition, CommittedOffset.of(offset)));
       consumer.commitSync(request);
@@ -286,6 +299,8 @@ final class ConsumeLoop implements RebalanceListener {
 
   @Override
   public void onRevoked(Set<TopicPartition> revoked) {
+    // The next owner repeats what is still in the pipe.
+    pipe.awaitEmpty();
     commitUnlessLost();
     owned.removeAll(revoked);
   }

@@ -12,28 +12,34 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that the reader of standard output has exited. A failed write is not enough, because no
- * write fails if the output fits into the pipe's buffer. One thread.
+ * Detects how much the reader of standard output has taken, and that it has exited. A failed write
+ * is not enough, because no write fails if the output fits into the pipe's buffer. One thread.
  */
 final class OutputPipe {
   private static final int STDOUT_FILENO = 1;
   private static final int CHECK_MS = 20;
+  private static final int EMPTY_MS = 1_000;
 
-  /** Some parent processes read only after the command has exited. */
-  private static final int MAX_IDLE_MS = 5_000;
+  /** Some parent processes read only after the command has exited; others start slowly. */
+  private static final Duration MAX_IDLE = Duration.ofSeconds(15);
 
   /** A reader such as {@code head} empties the pipe, and exits a moment later. */
   private static final int EXIT_MS = 200;
 
   private final boolean isPipe = isPipe();
+
+  /** Never closed, because that would close standard output. */
+  private final FileInputStream content = new FileInputStream(FileDescriptor.out);
+
   private @Nullable MethodHandle poll;
   private boolean closed;
   private int lastUnread;
   private boolean readerHasBegun;
-  private int idleMs;
+  private long idleSinceNanos = System.nanoTime();
 
   private static boolean isPipe() {
     try {
@@ -55,15 +61,25 @@ final class OutputPipe {
   }
 
   /**
-   * Waits briefly, and returns whether the reader still has output to take. A reader that has begun
-   * may pause for any time, as a pager does. One that has not is soon taken to wait for the exit.
+   * Returns whether the reader has taken nothing for {@link #MAX_IDLE}; call it after each write. A
+   * reader that has begun may pause for any time, as a pager does.
    */
-  boolean isReaderBusy(long writtenBytes) {
+  boolean isIgnored(long writtenBytes) {
     int unread = unreadBytes();
     readerHasBegun |= unread < Math.max(writtenBytes, lastUnread);
     lastUnread = unread;
-    idleMs = readerHasBegun ? 0 : idleMs + CHECK_MS;
-    return unread > 0 && idleMs < MAX_IDLE_MS && !closesWithin(CHECK_MS);
+    if (readerHasBegun || writtenBytes == 0) {
+      idleSinceNanos = System.nanoTime();
+    }
+    return System.nanoTime() - idleSinceNanos > MAX_IDLE.toNanos();
+  }
+
+  /** Gives a reader that keeps up the time to empty the pipe. */
+  void awaitEmpty() {
+    int leftMs = EMPTY_MS;
+    while (leftMs > 0 && unreadBytes() > 0 && !closesWithin(CHECK_MS)) {
+      leftMs -= CHECK_MS;
+    }
   }
 
   /** Gives a reader that is about to exit the time for it. */
@@ -72,10 +88,9 @@ final class OutputPipe {
   }
 
   /** Linux reports this for both ends of a pipe; other systems may return 0. */
-  private int unreadBytes() {
+  int unreadBytes() {
     try {
-      // Closing the stream would close standard output.
-      return isPipe ? new FileInputStream(FileDescriptor.out).available() : 0;
+      return isPipe ? content.available() : 0;
     } catch (IOException _) {
       return 0;
     }

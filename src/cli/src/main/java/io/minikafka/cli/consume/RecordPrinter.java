@@ -38,6 +38,10 @@ final class RecordPrinter {
     return max != null && count >= max;
   }
 
+  boolean wantsOneRecord() {
+    return max != null && max == 1;
+  }
+
   void print(ConsumerRecord record) throws IOException {
     layout.write(PrintedRecord.of(record), out);
     count++;

@@ -28,6 +28,19 @@ class OutputTailTest {
   }
 
   @Test
+  void aRecordIsUnreadUntilItsLastByteIsTaken() {
+    tail.add(FIRST, 5, 10);
+    tail.add(SECOND, 7, 20);
+    tail.add(FIRST, 6, 30);
+    tail.markRead(19);
+    assertEquals(Map.of(FIRST, 6L, SECOND, 7L), tail.firstUnread());
+    tail.markRead(20);
+    assertEquals(Map.of(FIRST, 6L), tail.firstUnread());
+    tail.forget(FIRST);
+    assertEquals(Map.of(), tail.firstUnread());
+  }
+
+  @Test
   void omitsPartitionsThatWerePrintedEarlierOrAreForgotten() {
     tail.add(FIRST, 5, 10);
     tail.add(SECOND, 7, 20);

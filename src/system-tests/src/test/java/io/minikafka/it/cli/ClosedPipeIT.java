@@ -26,7 +26,8 @@ class ClosedPipeIT {
   /** Waits until the group has committed all 1,000 records. */
   private static final String AWAIT_COMMIT =
       "until MINIKAFKA group describe g --output json 2>&1 </dev/null"
-          + " | grep -c '\"committedOffset\":1000' >/dev/null; do sleep 0.1; done";
+          + " | grep -c '\"committedOffset\":1000' >/dev/null;"
+          + " do sleep 0.1; [ $SECONDS -lt 40 ] || exit 3; done";
 
   private CommandLineRig rig;
 
@@ -50,7 +51,7 @@ class ClosedPipeIT {
   @Test
   void aPeriodicCommitIsTakenBackButNotBeforeTheLogStart() throws Exception {
     pipe(
-        "--follow | { %s; MINIKAFKA topic delete-records t 0 --before 5 --yes; }"
+        "--follow | { head -1000 >/dev/null; %s; MINIKAFKA topic delete-records t 0 --before 5 --yes; }"
             .formatted(AWAIT_COMMIT));
     assertEquals(lines(5, 1000), rest());
   }
@@ -61,22 +62,39 @@ class ClosedPipeIT {
     assertEquals(lines(0, 1000), rest());
   }
 
-  /** As a pager does, or a loop whose job takes long and then fails. */
   @Test
-  void aReaderThatPausesForLongerThanAnIdleOneLosesNothing() throws Exception {
-    pipe("| { read -r; sleep 8; }");
-    assertEquals(lines(0, 1000), rest());
+  void aPagerMayPauseForLongerThanAnIdleReader() throws Exception {
+    Launcher.Result result = pipe("| { read -r; sleep 17; cat; }");
+    assertEquals(lines(1, 1000), result.out());
+    assertEquals("", rest());
+  }
+
+  /** The shell's read takes exactly one line from the pipe. */
+  @Test
+  void aRunningMemberCommitsOnlyTheLinesThatHaveLeftThePipe() throws Exception {
+    String awaitCommit = AWAIT_COMMIT.replace(":1000", ":3,");
+    pipe("--follow | { read -r; read -r; read -r; %s; }".formatted(awaitCommit));
   }
 
   @Test
-  void aReaderThatWaitsForTheExitGetsEverything(@TempDir Path dir) throws Exception {
+  void theOnlyRecordIsCommittedIfTheReaderTookItWhole() throws Exception {
+    assertEquals(new Launcher.Result(0, "0\n", ""), pipe("--max 1 | head -1"));
+    String note = pipe("--max 1 | read -r -N 1").err();
+    assertTrue(note.contains("the next run repeats"), note);
+    assertEquals(lines(1, 1000), rest());
+  }
+
+  @Test
+  void aReaderThatWaitsForTheExitGetsEverythingButCommitsNothing(@TempDir Path dir)
+      throws Exception {
     Launcher.Result result =
         rig.shell(
             ("{ timeout 55 MINIKAFKA consume t --group g; echo $? >%1$s; }"
                     + " | { until [ -s %1$s ]; do sleep 0.1; done; cat - %1$s; }")
                 .formatted(dir.resolve("exit")));
-    assertEquals(lines(0, 1000) + "0\n", result.out());
-    assertEquals("", rest());
+    assertEquals(lines(0, 1000) + "1\n", result.out());
+    assertTrue(result.err().contains("left 1000 records in the pipe"), result::err);
+    assertEquals(lines(0, 1000), rest());
   }
 
   @Test
@@ -97,7 +115,9 @@ class ClosedPipeIT {
     rig.ok("produce", "t", "--partition", "1", "--file", second.toString());
     Path exit = dir.resolve("exit");
     Path out = dir.resolve("out");
-    String reader = "timeout 55 sh -c 'until [ -e %s ]; do sleep 0.1; done'".formatted(exit);
+    String reader =
+        "timeout 55 sh -c 'head -2000 >/dev/null; until [ -e %s ]; do sleep 0.1; done'"
+            .formatted(exit);
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       var first = threads.submit(() -> pipe("--follow | " + reader));
       awaitTwice("\"committedOffset\":1000");
