@@ -22,6 +22,7 @@ public final class TopicsView {
 
   private final Map<String, TopicView> byName = new HashMap<>();
   private final Map<UUID, TopicView> byId = new HashMap<>();
+  private final List<TopicView> sorted;
 
   /**
    * A topic.
@@ -45,6 +46,7 @@ public final class TopicsView {
         throw new IllegalArgumentException("two topics " + topic);
       }
     }
+    sorted = topics.stream().sorted(Comparator.comparing(TopicView::name)).toList();
   }
 
   public static TopicsView of(Collection<TopicView> topics) {
@@ -53,7 +55,7 @@ public final class TopicsView {
 
   /** All of them, by name. */
   public List<TopicView> all() {
-    return byName.values().stream().sorted(Comparator.comparing(TopicView::name)).toList();
+    return sorted;
   }
 
   public Optional<TopicView> named(String name) {

@@ -112,8 +112,8 @@ final class Checkpointer implements LogContext.Checkpoints {
     entries.put(entry.id(), entry);
   }
 
-  synchronized void forgetTopic(UUID topicId) {
-    entries.keySet().removeIf(id -> id.topicId().equals(topicId));
+  synchronized void forgetTopics(Set<UUID> topicIds) {
+    entries.keySet().removeIf(id -> topicIds.contains(id.topicId()));
   }
 
   @Override

@@ -509,24 +509,23 @@ public final class LogDirectory implements PartitionStores {
 
   @Override
   public void deleteTopics(List<UUID> topicIds) throws IOException {
+    Set<UUID> deleted = Set.copyOf(topicIds);
+    for (PartitionId open : logs.keySet()) {
+      if (deleted.contains(open.topicId())) {
+        throw new IllegalStateException("topic " + open.topicId() + " has open logs");
+      }
+    }
+    checkpointer.forgetTopics(deleted);
+    context.producers().forgetTopics(deleted::contains);
+    context.epochs().forgetTopics(deleted::contains);
     for (UUID id : topicIds) {
-      deleteFiles(id);
+      Disk.deleteTree(disk, LogFiles.topic(data, id));
     }
     // This call is needed even if there was nothing to delete. An earlier attempt may have deleted
     // the files and stopped before its fsync.
     context.orderNames(data, "the deletion of topics");
-    cleanShutdown.forgetTopics(Set.copyOf(topicIds));
+    cleanShutdown.forgetTopics(deleted);
     checkpointer.soon();
-  }
-
-  private void deleteFiles(UUID topicId) throws IOException {
-    if (logs.keySet().stream().anyMatch(id -> id.topicId().equals(topicId))) {
-      throw new IllegalStateException("topic " + topicId + " has open logs");
-    }
-    checkpointer.forgetTopic(topicId);
-    context.producers().forgetTopics(topicId::equals);
-    context.epochs().forgetTopics(topicId::equals);
-    Disk.deleteTree(disk, LogFiles.topic(data, topicId));
   }
 
   /**

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 
 /**
  * Stores the changes of different topics with one catalog write. Only the change that the {@link
@@ -19,7 +19,7 @@ final class CatalogBatch {
   private List<Edit> edits = new ArrayList<>();
 
   private record Edit(
-      UnaryOperator<CatalogContent> change,
+      Consumer<CatalogContent.Editor> change,
       int newTopics,
       int newPartitions,
       CompletableFuture<Optional<Refusal>> stored) {}
@@ -34,7 +34,7 @@ final class CatalogBatch {
    * space.
    */
   <T> CompletableFuture<T> store(
-      UnaryOperator<CatalogContent> change,
+      Consumer<CatalogContent.Editor> change,
       Function<Optional<Refusal>, CompletableFuture<T>> then) {
     return store(change, 0, 0, then);
   }
@@ -45,7 +45,7 @@ final class CatalogBatch {
    * @param then runs in the queue directly after the write, and receives the write's error, if any
    */
   <T> CompletableFuture<T> store(
-      UnaryOperator<CatalogContent> change,
+      Consumer<CatalogContent.Editor> change,
       int newTopics,
       int newPartitions,
       Function<Optional<Refusal>, CompletableFuture<T>> then) {
@@ -64,17 +64,13 @@ final class CatalogBatch {
     return edits.stream().mapToInt(Edit::newPartitions).sum();
   }
 
-  /** The topics as they will be after the next write. Copies the catalog for each edit. */
+  /** The topics as they will be after the next write. Copies the catalog. */
   Map<String, TopicEntry> pendingTopics() {
     return contentAfter(edits).topics();
   }
 
   private CatalogContent contentAfter(List<Edit> batch) {
-    CatalogContent next = catalog.content();
-    for (Edit edit : batch) {
-      next = edit.change.apply(next);
-    }
-    return next;
+    return catalog.content().edited(editor -> batch.forEach(edit -> edit.change.accept(editor)));
   }
 
   private void write() {

@@ -1,6 +1,5 @@
 package io.minikafka.topic;
 
-import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -8,6 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * The immutable content of the {@link TopicCatalog}.
@@ -25,36 +25,37 @@ record CatalogContent(
     deleting = Collections.unmodifiableSet(new TreeSet<>(deleting));
   }
 
-  /** Returns a copy that adds the topic, or replaces the one with the same name. */
+  /** A mutable copy, so that many changes cost one copy of the catalog. */
+  record Editor(Map<String, TopicEntry> topics, Set<UUID> deleting) {
+    /** Adds the topic, or replaces the one with the same name. */
+    void put(TopicEntry entry) {
+      topics.put(entry.name(), entry);
+    }
+
+    /** The topic's ID stays listed until its files are deleted. */
+    void delete(TopicEntry entry) {
+      topics.remove(entry.name());
+      deleting.add(entry.id());
+    }
+
+    /** Lists the ID of a topic being restored, so that a restart removes an unfinished restore. */
+    void reserve(UUID id) {
+      deleting.add(id);
+    }
+
+    void forget(UUID id) {
+      deleting.remove(id);
+    }
+  }
+
   CatalogContent with(TopicEntry entry) {
-    Map<String, TopicEntry> changed = new TreeMap<>(topics);
-    changed.put(entry.name(), entry);
-    return new CatalogContent(changed, deleting, defaults);
+    return edited(editor -> editor.put(entry));
   }
 
-  /** Returns a copy without the topic. Its ID stays listed until its files are deleted. */
-  CatalogContent deleting(TopicEntry entry) {
-    Map<String, TopicEntry> changed = new TreeMap<>(topics);
-    changed.remove(entry.name());
-    Set<UUID> gone = new LinkedHashSet<>(deleting);
-    gone.add(entry.id());
-    return new CatalogContent(changed, gone, defaults);
-  }
-
-  /**
-   * Returns a copy that reserves an ID for a topic being restored. The ID is listed in {@code
-   * deleting}, so that a restart removes the files of an unfinished restore.
-   */
-  CatalogContent reserving(UUID id) {
-    Set<UUID> more = new LinkedHashSet<>(deleting);
-    more.add(id);
-    return new CatalogContent(topics, more, defaults);
-  }
-
-  CatalogContent forgetting(Collection<UUID> ids) {
-    Set<UUID> left = new LinkedHashSet<>(deleting);
-    left.removeAll(ids);
-    return new CatalogContent(topics, left, defaults);
+  CatalogContent edited(Consumer<Editor> changes) {
+    var editor = new Editor(new TreeMap<>(topics), new TreeSet<>(deleting));
+    changes.accept(editor);
+    return new CatalogContent(editor.topics, editor.deleting, defaults);
   }
 
   /** Returns every topic ID that may have files. */

@@ -6,9 +6,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** An immutable snapshot of all topics, for lookups by name or ID. */
 final class Registry {
@@ -52,11 +55,13 @@ final class Registry {
     return new Registry(names, ids);
   }
 
-  Registry without(Topic topic) {
+  Registry without(Topic topic, Set<UUID> others) {
     TreeMap<String, Topic> names = new TreeMap<>(inOrder);
-    names.remove(topic.name());
     Map<UUID, Topic> ids = new HashMap<>(byId);
-    ids.remove(topic.id());
+    Stream.concat(Stream.of(topic.id()), others.stream())
+        .map(ids::remove)
+        .filter(Objects::nonNull)
+        .forEach(removed -> names.remove(removed.name()));
     return new Registry(names, ids);
   }
 

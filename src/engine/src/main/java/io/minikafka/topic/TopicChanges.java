@@ -61,8 +61,12 @@ final class TopicChanges {
     /** All partitions have the new settings when the result completes. */
     CompletableFuture<Void> defaultsChanged(DynamicDefaults changed);
 
-    /** Removes the topic. Once this method has returned, the topic's partitions reject appends. */
-    CompletableFuture<Void> deleted(Topic topic);
+    /**
+     * Removes the topic. Once this method has returned, the topic's partitions reject appends.
+     *
+     * @param deleting the catalog's deleted IDs; lookups lose the topics of one write in one step
+     */
+    CompletableFuture<Void> deleted(Topic topic, Set<UUID> deleting);
 
     /** Adds the topics and removes {@code replaced}. Lookups see both changes at once. */
     CompletableFuture<Void> restored(List<Topic> topics, Optional<Topic> replaced);
@@ -157,7 +161,7 @@ final class TopicChanges {
     }
     // This write may use reserved space, so that an operator can shorten retention on a full disk.
     return batch.store(
-        content -> content.with(changed),
+        content -> content.put(changed),
         error -> {
           if (error.isPresent()) {
             return now(Result.refused(error.get()));
@@ -273,19 +277,20 @@ final class TopicChanges {
           }
           deletedSchedules.beforeDeletion(topic.entry());
           return batch.store(
-              content -> content.deleting(topic.entry()),
+              content -> content.delete(topic.entry()),
               error -> now(publishDeletion(topic, error)));
         });
   }
 
   private Result<Deleted> publishDeletion(Topic topic, Optional<Refusal> error) {
     if (error.isEmpty()) {
-      return Result.done(new Deleted(topic.entry(), published.deleted(topic)));
+      return Result.done(
+          new Deleted(topic.entry(), published.deleted(topic, catalog.content().deleting())));
     }
     if (catalog.unknownOutcome().isPresent()) {
       // The failed write may have reached the disk. The next startup would then delete the topic,
       // so stop acknowledging its appends.
-      var _ = published.deleted(topic);
+      var _ = published.deleted(topic, Set.of());
     }
     return Result.refused(error.get());
   }
@@ -305,7 +310,7 @@ final class TopicChanges {
     }
     return answer(
         limitError(saved, 1, saved.partitions())
-            .or(() -> catalog.replace(catalog.content().reserving(id.get()))),
+            .or(() -> catalog.replace(catalog.content().edited(next -> next.reserve(id.get())))),
         new TopicEntry(saved.name(), id.get(), saved.partitions(), saved.own()));
   }
 
@@ -342,10 +347,14 @@ final class TopicChanges {
    * completes when the replaced topic is closed.
    */
   Result<CompletableFuture<Void>> restore(List<Topic> topics, Optional<TopicEntry> replaced) {
-    CatalogContent next = replaced.map(catalog.content()::deleting).orElse(catalog.content());
-    for (Topic topic : topics) {
-      next = next.forgetting(List.of(topic.id())).with(topic.entry());
-    }
+    CatalogContent next =
+        catalog
+            .content()
+            .edited(content -> {
+              replaced.ifPresent(content::delete);
+              topics.forEach(topic -> content.forget(topic.id()));
+              topics.forEach(topic -> content.put(topic.entry()));
+            });
     Optional<Topic> old = replaced.flatMap(entry -> published.now().topic(entry.id()));
     Optional<Refusal> error = catalog.replace(next);
     if (error.isEmpty()) {
@@ -354,15 +363,14 @@ final class TopicChanges {
     if (catalog.unknownOutcome().isPresent() && old.isPresent()) {
       // The failed write may have reached the disk. The next startup would then delete the old
       // topic, so stop acknowledging its appends.
-      var _ = published.deleted(old.get());
+      var _ = published.deleted(old.get(), Set.of());
     }
     return Result.refused(error.get());
   }
 
   /** Removes a topic's ID from the catalog after its files are deleted. */
   CompletableFuture<Result<UUID>> forget(UUID gone) {
-    return batch.store(
-        content -> content.forgetting(List.of(gone)), error -> now(answer(error, gone)));
+    return batch.store(content -> content.forget(gone), error -> now(answer(error, gone)));
   }
 
   private CompletableFuture<Result<TopicEntry>> open(
@@ -373,7 +381,7 @@ final class TopicChanges {
         .thenCompose(outcome ->
             outcome.compose(partitions ->
                 batch.store(
-                    content -> content.with(entry),
+                    content -> content.put(entry),
                     from == 0 ? 1 : 0,
                     partitions.size(),
                     error ->

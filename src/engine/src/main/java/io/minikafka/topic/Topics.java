@@ -723,15 +723,17 @@ public final class Topics {
     }
 
     @Override
-    public CompletableFuture<Void> deleted(Topic topic) {
+    public CompletableFuture<Void> deleted(Topic topic, Set<UUID> deleting) {
       deletedCount.incrementAndGet();
-      registry = registry.without(topic);
+      if (registry.topic(topic.id()).isPresent()) {
+        registry = registry.without(topic, deleting);
+      }
       return close(topic);
     }
 
     @Override
     public CompletableFuture<Void> restored(List<Topic> topics, Optional<Topic> replaced) {
-      Registry next = replaced.map(registry::without).orElse(registry);
+      Registry next = replaced.map(old -> registry.without(old, Set.of())).orElse(registry);
       for (Topic topic : topics) {
         next = next.with(topic);
       }

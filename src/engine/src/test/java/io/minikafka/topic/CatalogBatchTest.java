@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,6 +45,23 @@ class CatalogBatchTest {
       done(results.get(i));
       assertEquals(BrokerError.TOPIC_EXISTS, refused(results.get(i + 1)).error());
     }
+  }
+
+  @Test
+  void deletionsShareOneWriteAndTheRemovalOfTheirIdsAnother() {
+    List<String> names = IntStream.range(0, 500).mapToObj(i -> "t" + i).toList();
+    var _ = names.stream().map(this::create).toList();
+    worker.runAll();
+    stores.meta.replacements = 0;
+
+    var results = names.stream().skip(1).map(name -> topics.delete(name, false)).toList();
+    var unknown = topics.delete("absent", false);
+    worker.runAll();
+
+    assertEquals(2, stores.meta.replacements);
+    assertEquals(names.subList(1, 500), results.stream().map(one -> done(one).name()).toList());
+    assertEquals(BrokerError.UNKNOWN_TOPIC, refused(unknown).error());
+    assertEquals(List.of("t0"), topics.topics().stream().map(Topic::name).toList());
   }
 
   @Test

@@ -23,7 +23,7 @@ class CatalogFormatTest {
   private static final CatalogContent SMALL =
       CatalogContent.EMPTY
           .with(entry("gone", 9, 1))
-          .deleting(entry("gone", 9, 1))
+          .edited(editor -> editor.delete(entry("gone", 9, 1)))
           .with(entry("a", 1, 3, SettingChange.set("segment.bytes", "2048")))
           .with(entry("b.c", 2, 10_000));
 
@@ -78,7 +78,7 @@ class CatalogFormatTest {
       for (int i = random.nextInt(20); i > 0; i--) {
         TopicEntry entry = entry("t" + random.nextInt(1000), i, 1 + random.nextInt(10_000));
         content = content.with(entry);
-        content = random.nextInt(3) == 0 ? content.deleting(entry) : content;
+        content = random.nextInt(3) == 0 ? content.edited(editor -> editor.delete(entry)) : content;
       }
       assertEquals(content, CatalogFormat.decode(CatalogFormat.encode(content)), "-Dseed=" + seed);
     }

@@ -33,6 +33,7 @@ public final class PartitionMeters implements TopicListener {
   /** A topic's current state and the meters of its first partitions. */
   private static final class Measured {
     private Topic topic;
+    private int known;
     private final List<List<Meter>> partitions = new ArrayList<>();
 
     Measured(Topic topic) {
@@ -49,12 +50,13 @@ public final class PartitionMeters implements TopicListener {
   /** For a topic that is already known, picks up any added partitions. */
   @Override
   public synchronized void onCreated(Topic topic) {
-    Measured entry = topics.computeIfAbsent(topic.id(), id -> new Measured(topic));
-    if (entry.topic.partitions().size() <= topic.partitions().size()) {
+    Measured entry = topics.computeIfAbsent(topic.id(), _ -> new Measured(topic));
+    if (entry.known <= topic.partitions().size()) {
+      known += topic.partitions().size() - entry.known;
+      entry.known = topic.partitions().size();
       entry.topic = topic;
     }
     fill(entry);
-    count();
   }
 
   @Override
@@ -70,12 +72,11 @@ public final class PartitionMeters implements TopicListener {
     }
     gone.partitions.forEach(all -> all.forEach(meters::remove));
     measured -= gone.partitions.size();
-    topics.values().forEach(this::fill);
-    count();
-  }
-
-  private void count() {
-    known = topics.values().stream().mapToInt(entry -> entry.topic.partitions().size()).sum();
+    known -= gone.known;
+    // Ends when the freed share is used, so that deleting many topics does not scan them all.
+    topics.values().stream()
+        .takeWhile(_ -> measured < Math.min(known, maxPartitions))
+        .forEach(this::fill);
   }
 
   private void fill(Measured entry) {

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.minikafka.Counted;
 import io.minikafka.cli.command.CallFailedException;
 import io.minikafka.cli.command.ChangeCommand;
+import io.minikafka.cli.command.Pipeline;
 import io.minikafka.cli.option.ConsentOption;
 import io.minikafka.cli.option.DurationConverter;
 import io.minikafka.cli.topic.RecordLoss;
@@ -187,8 +188,8 @@ public final class ApplyCommand extends ChangeCommand {
       printPlan(steps);
     } else if (dryRun) {
       steps.forEach(this::report);
-    } else if (StepRunner.run(steps, this::report).orElse(null)
-        instanceof StepRunner.Failure(Step step, IOException cause)) {
+    } else if (Pipeline.run(steps, Step::mayJoin, this::send).orElse(null)
+        instanceof Pipeline.Failure<Step>(Step step, IOException cause)) {
       String progress =
           "stopped after %d of %s (apply again to continue): cannot %s: "
               .formatted(changeCount, Counted.of(total, "change"), step.title());
@@ -202,6 +203,11 @@ public final class ApplyCommand extends ChangeCommand {
                   : Counted.of(total, "change") + (dryRun ? " needed" : " made"));
     }
     return dryRun && total > 0 ? DRIFT : 0;
+  }
+
+  private Runnable send(Step step) throws IOException {
+    step.call().send(false);
+    return () -> report(step);
   }
 
   private boolean confirm(List<Step> steps) throws IOException {

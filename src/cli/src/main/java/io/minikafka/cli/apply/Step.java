@@ -1,5 +1,6 @@
 package io.minikafka.cli.apply;
 
+import io.minikafka.cli.command.Pipeline;
 import io.minikafka.cli.output.JsonObject;
 import io.minikafka.cli.topic.RecordLoss;
 import java.io.IOException;
@@ -20,6 +21,8 @@ record Step(
     List<String> dataLoss,
     Call call,
     Optional<Preview> preview) {
+  private static final int MAX_IN_FLIGHT = 8;
+
   enum Action {
     CREATE,
     UPDATE,
@@ -42,6 +45,13 @@ record Step(
 
   boolean isDestructive() {
     return action == Action.DELETE || !dataLoss.isEmpty();
+  }
+
+  /** Only topic changes of one kind overlap. */
+  boolean mayJoin(List<Step> inFlight) {
+    return resource.equals("topic")
+        && inFlight.size() < (action == Action.DELETE ? Pipeline.MAX_DELETIONS : MAX_IN_FLIGHT)
+        && inFlight.stream().allMatch(one -> one.action == action && one.resource.equals(resource));
   }
 
   private String verb() {

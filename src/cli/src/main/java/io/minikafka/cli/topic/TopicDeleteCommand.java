@@ -3,7 +3,9 @@ package io.minikafka.cli.topic;
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.Topic;
 import io.minikafka.admin.v1.TopicServiceDeleteRequest;
+import io.minikafka.admin.v1.TopicServiceDeleteResponse;
 import io.minikafka.cli.command.ChangeCommand;
+import io.minikafka.cli.command.Pipeline;
 import io.minikafka.cli.option.ConsentOption;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -34,6 +36,12 @@ final class TopicDeleteCommand extends ChangeCommand {
 
   @Override
   public Integer call() throws IOException {
+    try (var _ = admin.keepConnections()) {
+      return deleteAll();
+    }
+  }
+
+  private int deleteAll() throws IOException {
     List<TopicServiceDeleteRequest> requests =
         topics.stream()
             .distinct()
@@ -49,14 +57,21 @@ final class TopicDeleteCommand extends ChangeCommand {
     if (!dryRun && !consent.isGiven(spec, action)) {
       return 1;
     }
-    for (TopicServiceDeleteRequest request : requests) {
-      Topic deleted = delete(request, dryRun);
-      printResult(
-          TopicJson.topic(deleted).put("dryRun", dryRun),
-          dryRun ? "would delete " + inWords(deleted) : "deleted " + deleted.getName());
-      if (dryRun && output.isTextOnTerminal()) {
-        RecordLoss.of(admin, request).print(out());
+    if (dryRun) {
+      for (TopicServiceDeleteRequest request : requests) {
+        Topic found = validate(request);
+        printResult(TopicJson.topic(found).put("dryRun", true), "would delete " + inWords(found));
+        if (output.isTextOnTerminal()) {
+          RecordLoss.of(admin, request).print(out());
+        }
       }
+      return 0;
+    }
+    var failure =
+        Pipeline.run(
+            requests, (_, inFlight) -> inFlight.size() < Pipeline.MAX_DELETIONS, this::delete);
+    if (failure.isPresent()) {
+      throw failure.get().cause();
     }
     return 0;
   }
@@ -67,7 +82,7 @@ final class TopicDeleteCommand extends ChangeCommand {
     List<TopicServiceDeleteRequest> validated = new ArrayList<>();
     List<RecordLoss> losses = new ArrayList<>();
     for (TopicServiceDeleteRequest request : requests) {
-      Topic found = delete(request, true);
+      Topic found = validate(request);
       validated.add(request.toBuilder().setExpectedTopicId(found.getId()).build());
       if (!consent.yes) {
         output.forPeople(spec, true).ifPresent(to -> to.println("would delete " + inWords(found)));
@@ -85,9 +100,20 @@ final class TopicDeleteCommand extends ChangeCommand {
     return validated;
   }
 
-  private Topic delete(TopicServiceDeleteRequest request, boolean validateOnly) throws IOException {
-    var response =
-        admin.call(stub -> stub.delete(request.toBuilder().setValidateOnly(validateOnly).build()));
+  private Topic validate(TopicServiceDeleteRequest request) throws IOException {
+    var validation = request.toBuilder().setValidateOnly(true).build();
+    return printWarnings(admin.call(stub -> stub.delete(validation)));
+  }
+
+  private Runnable delete(TopicServiceDeleteRequest request) throws IOException {
+    TopicServiceDeleteResponse response = admin.call(stub -> stub.delete(request));
+    return () -> {
+      Topic deleted = printWarnings(response);
+      printResult(TopicJson.topic(deleted).put("dryRun", false), "deleted " + deleted.getName());
+    };
+  }
+
+  private Topic printWarnings(TopicServiceDeleteResponse response) {
     RestoreText.warn(err(), response.getUndoWarning());
     warnings.print(err(), response.getScheduleWarningsList());
     return response.getTopic();
