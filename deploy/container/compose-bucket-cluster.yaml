@@ -9,6 +9,8 @@ services:
     environment: &settings
       MINIKAFKA_CLUSTER_PEERS: s3://events/cluster
       MINIKAFKA_DEPLOYMENT_NAME: ${COMPOSE_PROJECT_NAME:-demo}
+      # Without security, whoever reaches the ports above has full access.
+      MINIKAFKA_HOST: 0.0.0.0
       MINIKAFKA_ADVERTISED_HOST: localhost
       MINIKAFKA_CLUSTER_CACHE_BYTES: 1GiB
       MINIKAFKA_BUCKET_CACHE_BYTES: 512MiB

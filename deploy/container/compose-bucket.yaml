@@ -7,6 +7,8 @@ services:
       - 127.0.0.1:9092:9092
       - 127.0.0.1:8080:8080
     environment:
+      # Without security, whoever reaches the ports above has full access.
+      MINIKAFKA_HOST: 0.0.0.0
       MINIKAFKA_ADVERTISED_HOST: localhost
       MINIKAFKA_BUCKET_URL: s3://events/demo
       # The owner of the prefix. A broker with this name and an empty volume restores from it.

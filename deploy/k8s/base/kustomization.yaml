@@ -1,4 +1,5 @@
-# One broker with its volume and Services, without TLS or authentication. overlays/production adds both.
+# One broker with its volume and Services. A new one starts only if an overlay says who can connect:
+# overlays/production adds TLS and authentication, and overlays/dev lets every pod in.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 labels:

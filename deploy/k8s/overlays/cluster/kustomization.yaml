@@ -6,3 +6,9 @@ resources:
   - ../../base
 components:
   - ../../components/cluster
+configMapGenerator:
+  - name: minikafka-settings
+    behavior: merge
+    literals:
+      # Every pod has full access. Unlike switching security off, this cannot open secured data.
+      - MINIKAFKA_HOST=0.0.0.0

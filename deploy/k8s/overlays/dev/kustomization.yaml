@@ -7,6 +7,8 @@ configMapGenerator:
   - name: minikafka-settings
     behavior: merge
     literals:
+      # Every pod has full access. Unlike switching security off, this cannot open secured data.
+      - MINIKAFKA_HOST=0.0.0.0
       - MINIKAFKA_LOG_RETENTION_MS=7d
       - MINIKAFKA_SHUTDOWN_DELAY_MS=0
 patches:

@@ -9,6 +9,7 @@ import io.minikafka.app.listener.Listeners;
 import io.minikafka.app.process.DataDirectory;
 import io.minikafka.app.process.DataMarks;
 import io.minikafka.app.process.FatalExit;
+import io.minikafka.app.process.NewDeployment;
 import io.minikafka.app.process.NodeThreads;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.BrokerSettings;
@@ -178,6 +179,9 @@ final class Engine {
     if (!restoreIfEmpty()) {
       return false;
     }
+    if (clusterPorts == null) {
+      NewDeployment.checkIfEmpty(storage.disk(), resources.directory());
+    }
     var assembly = new Assembly(resources, storage);
     LogDirectory openedLogs = assembly.openLogs(this::storageFailed);
     logs = Optional.of(openedLogs);
@@ -305,6 +309,15 @@ final class Engine {
     return phase == Phase.RECOVERING;
   }
 
+  private static Optional<String> create(StartupTopic topic, TopicAdministration administration) {
+    return administration
+                .create(Caller.BROKER, topic.name(), topic.partitions(), topic.configs(), false)
+                .join()
+            instanceof Result.Refused<?>(Refusal why)
+        ? Optional.of(why.message())
+        : Optional.empty();
+  }
+
   /** Before the port opens, so that no client can auto-create one with other settings. */
   private boolean createTopics(Topics made, TopicAdministration administration) {
     for (StartupTopic topic : StartupTopic.all(settings)) {
@@ -312,15 +325,14 @@ final class Engine {
           .flatMap(found ->
               topic.mismatch(found.entry().partitions(), made.effectiveSettings(found.entry())))
           .ifPresent(warning -> LOG.log(Level.WARNING, warning));
-      if (made.topic(topic.name()).isEmpty()
-          && administration
-                  .create(Caller.BROKER, topic.name(), topic.partitions(), topic.configs(), false)
-                  .join()
-              instanceof Result.Refused<?>(Refusal why)
-          && phase == Phase.RECOVERING) {
+      Optional<String> why =
+          made.topic(topic.name()).isPresent()
+              ? Optional.empty()
+              : topic.typo().or(() -> create(topic, administration));
+      if (why.isPresent() && phase == Phase.RECOVERING) {
         String error =
             "cannot create the topic '%s' of minikafka.topics: %s"
-                .formatted(topic.name(), why.message());
+                .formatted(topic.name(), why.get());
         if (settings.cluster().peers().isEmpty()) {
           throw new StartRefused(error);
         }

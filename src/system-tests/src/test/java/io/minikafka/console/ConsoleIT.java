@@ -222,6 +222,27 @@ class ConsoleIT {
   }
 
   @Test
+  void aNewRetentionOfUnderASecondNeedsAUnit() {
+    String advice = "7d for days or 7ms";
+    String create = "/ui/topics/~create";
+    String page =
+        visitor
+            .post(create, "name", "typo", "partitions", "1", "settings", "Retention.ms = 7")
+            .body();
+    assertTrue(page.contains(advice), page);
+    visitor.post(create, "name", "typo", "partitions", "1", "settings", "retention.ms=8ms");
+
+    String configure = "/ui/topics/typo/configure?key=retention.ms";
+    page = visitor.post(configure, "value", "7").body();
+    assertTrue(page.contains(advice), page);
+    for (String accepted : List.of("8", "7ms", "1000", "")) {
+      page = visitor.post(configure, "value", accepted).body();
+      assertTrue(page.contains("Afterwards"), page);
+    }
+    visitor.change("/ui/topics/typo/delete");
+  }
+
+  @Test
   void aCountIsAcceptedAsPagesPrintItAndAChangeWithoutEffectIsRefused() {
     create("counted", 2);
     for (int batch = 0; batch < 11; batch++) {

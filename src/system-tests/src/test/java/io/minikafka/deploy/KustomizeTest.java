@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -65,6 +66,22 @@ class KustomizeTest {
           List.of(set.getMetadata().getName()),
           selected(set.getSpec().getSelector().getMatchLabels(), resources));
     }
+  }
+
+  /** Otherwise a new broker refuses to start. Switching security off would open secured data. */
+  @ParameterizedTest
+  @MethodSource("kustomizations")
+  void everyOverlaySaysWhoCanConnectAndTheBaseDoesNot(Path directory) throws Exception {
+    List<HasMetadata> resources = Manifests.resources(build(directory));
+    Map<String, String> access = new HashMap<>(settings(broker(resources), resources));
+    access.keySet().retainAll(List.of("MINIKAFKA_HOST", "MINIKAFKA_SECURITY_ENABLED"));
+    assertEquals(
+        switch (directory.getFileName().toString()) {
+          case "base" -> Map.of();
+          case "production" -> Map.of("MINIKAFKA_SECURITY_ENABLED", "true");
+          default -> Map.of("MINIKAFKA_HOST", "0.0.0.0");
+        },
+        access);
   }
 
   /** Arguments and {@code env} both take precedence over {@code envFrom}. */

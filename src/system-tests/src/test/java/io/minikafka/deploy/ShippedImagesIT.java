@@ -50,7 +50,7 @@ class ShippedImagesIT {
         """
         cat '%s' '%s' | docker run --rm -i -v $NAME:/var/lib/minikafka --entrypoint tee %3$s tls.pem
         %4$s -d --name $NAME -v $NAME:/var/lib/minikafka -p 127.0.0.1:9092:9092 -p 127.0.0.1:8080:8080 \
-          -e MINIKAFKA_ADVERTISED_HOST=localhost -e MINIKAFKA_TOPICS=orders \
+          -e MINIKAFKA_HOST=0.0.0.0 -e MINIKAFKA_ADVERTISED_HOST=localhost -e MINIKAFKA_TOPICS=orders \
           -e MINIKAFKA_TLS_CERT_FILE=tls.pem -e MINIKAFKA_TLS_KEY_FILE=tls.pem %3$s
         """
             .formatted(own.cert(), own.key(), docker.brokerImage(), RUN));
@@ -69,7 +69,9 @@ class ShippedImagesIT {
 
   @Test
   void aVolumeAtTheDataDirectoryWorksAfterTheAdvisedChown() throws Exception {
-    String options = " --name $NAME -v $NAME:/var/lib/minikafka/data " + docker.brokerImage();
+    String options =
+        " --name $NAME -e MINIKAFKA_HOST=0.0.0.0 -v $NAME:/var/lib/minikafka/data "
+            + docker.brokerImage();
     String refusal = docker.attempt(RUN + "--rm" + options).err();
     assertTrue(refusal.contains("(chown 10001 '/var/lib/minikafka/data')"), refusal);
     docker.run(steps("Volumes") + RUN + "-d" + options);
@@ -85,7 +87,7 @@ class ShippedImagesIT {
           %1$s -d --name $NAME-s$i --network $NAME --network-alias s$i -m 1g %2$s \
             storage --id $i --peers s1,s2,s3 --host 0.0.0.0 --data-dir data --bootstrap
         done
-        %1$s -d --name $NAME --network $NAME --restart unless-stopped %3$s serve --cluster s1,s2,s3
+        %1$s -d --name $NAME --network $NAME --restart unless-stopped %3$s serve --host 0.0.0.0 --cluster s1,s2,s3
         """
             .formatted(RUN, docker.storageImage(), docker.brokerImage()));
     awaitReadyLine();

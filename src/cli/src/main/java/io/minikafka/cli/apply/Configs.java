@@ -3,6 +3,7 @@ package io.minikafka.cli.apply;
 import io.minikafka.admin.v1.GroupSetting;
 import io.minikafka.admin.v1.Setting;
 import io.minikafka.admin.v1.SettingSource;
+import io.minikafka.text.RetentionTypo;
 import io.minikafka.text.Units;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +81,6 @@ record Configs(Map<String, String> effective, Map<String, String> own) {
         }
       }
     }
-    return value;
+    return RetentionTypo.inConfig(key, value).isPresent() ? value + "ms" : value;
   }
 }

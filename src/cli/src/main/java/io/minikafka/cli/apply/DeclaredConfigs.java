@@ -3,6 +3,7 @@ package io.minikafka.cli.apply;
 import io.grpc.Status;
 import io.minikafka.cli.command.CallFailedException;
 import io.minikafka.cli.option.KeyValues;
+import io.minikafka.text.RetentionTypo;
 import io.minikafka.text.Units;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -43,6 +44,17 @@ record DeclaredConfigs(Map<String, String> values, Map<String, YamlValue> positi
     Map<String, String> set = new TreeMap<>(values);
     set.entrySet().removeAll(current.own().entrySet());
     return set;
+  }
+
+  /** Refuses a {@link RetentionTypo}, unless the topic already has that retention. */
+  void checkRetention(String current) throws LineException {
+    YamlValue value = positions.get(RetentionTypo.CONFIG);
+    if (value != null && !value.quantity().equals(current)) {
+      Optional<String> typo = RetentionTypo.inConfig(value.label(), value.quantity());
+      if (typo.isPresent()) {
+        throw value.error(typo.get());
+      }
+    }
   }
 
   List<String> toReset(Configs current) {

@@ -12,6 +12,7 @@ import io.minikafka.admin.v1.TopicServiceListResponse;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
 import io.minikafka.cli.command.AdminOption;
 import io.minikafka.cli.topic.RecordLoss;
+import io.minikafka.text.RetentionTypo;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -100,6 +101,7 @@ final class TopicSection implements Section {
   private void create(
       Plan plan, Declared topic, Map<TopicServiceCreateRequest, List<String>> validated)
       throws IOException {
+    topic.configs.checkRetention("");
     var request =
         TopicServiceCreateRequest.newBuilder()
             .setName(topic.name)
@@ -128,6 +130,7 @@ final class TopicSection implements Section {
     if (before.own().equals(topic.configs.values())) {
       return;
     }
+    topic.configs.checkRetention(before.get(RetentionTypo.CONFIG));
     boolean converts =
         topic.configs.values().containsKey(TARGET) && !before.own().containsKey(TARGET);
     // Sends every value: the broker reports effective ones, which may differ from those it stores.

@@ -2,11 +2,13 @@ package io.minikafka.cli.option;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.minikafka.text.RetentionTypo;
 import io.minikafka.text.Units;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
@@ -35,6 +37,14 @@ public final class KeyValues {
       }
     }
     return values;
+  }
+
+  /** Returns the {@link RetentionTypo} among options that {@link #parse} has accepted. */
+  public static Optional<String> retentionTypo(List<String> options) {
+    return options.stream()
+        .map(option -> option.split("=", 2))
+        .flatMap(parts -> RetentionTypo.inConfig(parts[0], parts[1]).stream())
+        .findAny();
   }
 
   /** Parses one {@code --header NAME=VALUE}. */

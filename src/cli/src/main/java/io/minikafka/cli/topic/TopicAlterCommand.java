@@ -9,12 +9,14 @@ import io.minikafka.cli.command.ChangeCommand;
 import io.minikafka.cli.option.ConsentOption;
 import io.minikafka.cli.option.KeyValues;
 import io.minikafka.cli.option.WholeNumber;
+import io.minikafka.text.RetentionTypo;
 import io.minikafka.text.Units;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -76,7 +78,17 @@ final class TopicAlterCommand extends ChangeCommand {
       addPartitions(partitions);
       return 0;
     }
+    Optional<String> typo = KeyValues.retentionTypo(config);
+    if (typo.isPresent() && changesRetention(set)) {
+      throw usageError(typo.get());
+    }
     return changeSettings(set);
+  }
+
+  private boolean changesRetention(Map<String, String> set) throws IOException {
+    return admin.describeTopic(topic).getSettingsList().stream()
+        .filter(now -> now.getKey().equals(RetentionTypo.CONFIG))
+        .noneMatch(now -> now.getValue().equals(set.get(now.getKey())));
   }
 
   private int changeSettings(Map<String, String> set) throws IOException {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -75,6 +76,12 @@ final class TopicCreateCommand extends ChangeCommand {
             .setValidateOnly(dryRun)
             .build();
     try {
+      Optional<String> typo = KeyValues.retentionTypo(config);
+      if (typo.isPresent()) {
+        // With --if-not-exists, an existing topic still succeeds.
+        admin.call(stub -> stub.create(request.toBuilder().setValidateOnly(true).build()));
+        throw usageError(typo.get());
+      }
       var response = admin.call(stub -> stub.create(request));
       print(response.getTopic(), false);
       new Warnings().print(err(), response.getScheduleWarningsList());

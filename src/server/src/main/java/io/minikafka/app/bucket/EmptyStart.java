@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import io.minikafka.app.bucket.StartupRules.Decision;
 import io.minikafka.app.bucket.StartupRules.Fact;
 import io.minikafka.app.process.DataDirectory;
+import io.minikafka.app.process.NewDeployment;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.DeploymentConfig;
@@ -101,6 +102,7 @@ public final class EmptyStart {
       facts.readForEmptyDirectory(clock.millis());
       try {
         if (facts.decide() == Decision.NEW_LOG) {
+          NewDeployment.check();
           deployment.record(false);
         } else if (facts.decide() == Decision.RESTORE && facts.has(Fact.HAS_HEADS)) {
           // Here, so that an outage during the wait does not end the start.

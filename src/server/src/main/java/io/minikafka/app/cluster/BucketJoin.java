@@ -2,6 +2,7 @@ package io.minikafka.app.cluster;
 
 import io.minikafka.app.bucket.BucketRuntime;
 import io.minikafka.app.bucket.CopyMark;
+import io.minikafka.app.process.NewDeployment;
 import io.minikafka.app.process.NodeThreads;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.BrokerSettings;
@@ -105,6 +106,7 @@ final class BucketJoin {
           "%s is empty, and only pod 0 creates a cluster; unless this is a new installation, correct the bucket's URL or endpoint"
               .formatted(bucket));
     }
+    NewDeployment.check();
     var _ = BucketElection.createReleased(bucket, ClusterMarker.leaseKey(1));
     return new ClusterMarker(
             State.ACTIVE, 1, settings.clusterId(), 0, settings.cluster().sessionTimeoutMs(), null)

@@ -2,6 +2,7 @@ package io.minikafka.app.cluster;
 
 import io.minikafka.app.bucket.BucketRuntime;
 import io.minikafka.app.bucket.EmptyStart;
+import io.minikafka.app.process.NewDeployment;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.DeploymentConfig;
@@ -38,7 +39,7 @@ record NodeConnection(StorageClient client, Election election, ClusterAdmission 
     try {
       var admission = new ClusterAdmission(candidate, adminAddress, client.ownerStore(), fatal);
       admission.check();
-      checkPrefixIfNew(candidate.settings(), client.rootStore());
+      checkIfNew(candidate.settings(), client.rootStore());
       Election election = client.leadership(adminAddress);
       admission.admit(client.brokers());
       return new NodeConnection(client, election, admission);
@@ -54,8 +55,12 @@ record NodeConnection(StorageClient client, Election election, ClusterAdmission 
   }
 
   /** Before the first takeover, after which a restore would refuse the cluster as not empty. */
-  private static void checkPrefixIfNew(BrokerSettings settings, RootStore root) throws IOException {
-    if (settings.bucket().url().isPresent() && root.read().isEmpty()) {
+  private static void checkIfNew(BrokerSettings settings, RootStore root) throws IOException {
+    if (root.read().isPresent()) {
+      return;
+    }
+    NewDeployment.check();
+    if (settings.bucket().url().isPresent()) {
       try (ConditionalBucket bucket = BucketRuntime.connect(settings.bucket().url().get())) {
         EmptyStart.ofCluster(settings, bucket);
       } catch (ForeignDataException e) {

@@ -6,6 +6,7 @@ import io.minikafka.Counted;
 import io.minikafka.Names;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import io.minikafka.text.RetentionTypo;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.TopicSettings;
 import java.util.ArrayList;
@@ -14,9 +15,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** An item of {@code minikafka.topics}: {@code NAME[:PARTITIONS][:KEY=VALUE]...}. */
+/**
+ * An item of {@code minikafka.topics}: {@code NAME[:PARTITIONS][:KEY=VALUE]...}.
+ *
+ * @param typo why the topic must not be created; an existing one is only compared
+ */
 public record StartupTopic(
-    String name, int partitions, boolean hasCount, List<SettingChange> configs) {
+    String name,
+    int partitions,
+    boolean hasCount,
+    List<SettingChange> configs,
+    Optional<String> typo) {
   /** Stands for the one comma that separates values and not topics. */
   private static final String AND = "&";
 
@@ -90,12 +99,14 @@ public record StartupTopic(
     boolean hasCount = parts.length > 1 && parts[1].matches("-?[0-9]{1,9}");
     int partitions = hasCount ? Integer.parseInt(parts[1]) : defaultPartitions;
     List<SettingChange> configs = new ArrayList<>();
+    Optional<String> typo = Optional.empty();
     for (int i = hasCount ? 2 : 1; i < parts.length; i++) {
       String[] config = parts[i].split("=", 2);
       if (config.length < 2) {
         throw malformed(item, "write NAME[:PARTITIONS][:KEY=VALUE]...");
       }
       configs.add(SettingChange.set(config[0], config[1].replace(AND, ",")));
+      typo = typo.or(() -> RetentionTypo.inConfig(config[0], config[1]));
     }
     Optional<String> error =
         Names.topicNameError(parts[0]).or(() -> Names.partitionCountError(partitions));
@@ -109,7 +120,8 @@ public record StartupTopic(
               parts[0],
               own.isSchedule() && !hasCount ? 1 : partitions,
               hasCount,
-              List.copyOf(configs));
+              List.copyOf(configs),
+              typo);
     };
   }
 

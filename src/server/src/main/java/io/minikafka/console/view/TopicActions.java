@@ -21,6 +21,7 @@ import io.minikafka.console.ui.Field;
 import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Url;
 import io.minikafka.text.Pasted;
+import io.minikafka.text.RetentionTypo;
 import java.util.List;
 
 /** Creates, changes and deletes topics. */
@@ -69,11 +70,19 @@ public final class TopicActions {
       if (parts.length < 2 || create.containsSettings(parts[0].strip())) {
         throw Request.invalid("Write each setting once, as NAME=VALUE: '%s'".formatted(line));
       }
+      checkRetention(parts[0], parts[1]);
       create.putSettings(parts[0].strip(), parts[1].strip());
     }
     var created = topics(request).create(create.build());
     return new Response.Redirect(Urls.topic(name, ""), "Created topic " + name + ".")
         .warnings(created.getScheduleWarningsList());
+  }
+
+  private static void checkRetention(String key, String typed) {
+    RetentionTypo.inConfig(key, typed)
+        .ifPresent(typo -> {
+          throw Request.invalid(typo);
+        });
   }
 
   public static Dialog askConfigure(Request request) {
@@ -128,6 +137,9 @@ public final class TopicActions {
       command.option("--config", key + "=" + value);
     }
     Setting before = setting(request, TopicViews.describe(request, name).getSettingsList());
+    if (!value.equals(before.getValue())) {
+      checkRetention(key, value);
+    }
     var response = topics(request).updateConfig(update.build());
     String after = TopicViews.readable(setting(request, response.getSettingsList()));
     Url settings = Urls.topic(name, "/settings");

@@ -41,7 +41,7 @@ class ConfirmationIT {
     broker =
         BrokerProcess.startForCommands(
             dir.resolve("data"),
-            "-Dminikafka.log.retention-ms=1",
+            "-Dminikafka.log.retention-ms=1ms",
             "-Dminikafka.security.enabled=true",
             "-Dminikafka.security.admin-password-file=" + dir.resolve("password"));
   }
@@ -54,12 +54,13 @@ class ConfirmationIT {
   @Test
   void lowerRetentionAsksOnATerminalAndNeedsYesInAScript() throws Exception {
     create("a");
-    declined("topic alter a --config retention.ms=7", "can delete 100 records", "cannot be undone");
-    refused("topic alter a --config retention.ms=7", "change a, which can delete 100 records");
+    declined(
+        "topic alter a --config retention.ms=7ms", "can delete 100 records", "cannot be undone");
+    refused("topic alter a --config retention.ms=7ms", "change a, which can delete 100 records");
     assertEquals(100, records("a"));
     assertEquals(
         "is now: retention.ms = 7ms (topic)\n",
-        script("topic alter a --config retention.ms=7 --yes"));
+        script("topic alter a --config retention.ms=7ms --yes"));
   }
 
   @Test
@@ -72,7 +73,7 @@ class ConfirmationIT {
     refused("topic delete-records g 0 --before -1 --output json", "delete 100 records of g-0");
     refused("topic delete g", "delete g and all its records");
 
-    script("topic alter g --config retention.ms=7 --dry-run");
+    script("topic alter g --config retention.ms=7ms --dry-run");
     script("topic alter g --config retention.ms=12h --config retention.bytes=1GiB");
     script("topic alter g --config retention.ms=30d --config segment.ms=1h");
     script("topic alter g --partitions 2");
@@ -122,7 +123,7 @@ class ConfirmationIT {
           """
           topic delete %s                        | topic delete %s --yes; topic create %s      | created again
           topic delete-records %s 0 --before -1  | topic delete %s --yes; topic create %s      | created again
-          topic alter %s --config retention.ms=7 | topic delete %s --yes; topic create %s      | created again
+          topic alter %s --config retention.ms=7ms | topic delete %s --yes; topic create %s      | created again
           group undo %s                          | group reset %s --to-offset 9 --yes          | reset again
           group delete %s                        | group reset %s --to-offset 9 --yes          | have moved
           """)
@@ -223,7 +224,7 @@ class ConfirmationIT {
     declined("quota delete ops", "would remove: produce 1");
     declined("user delete ops", "would delete user ops");
     assertShows(
-        terminal(0, as("ops", "topic alter d --config retention.ms=7"), () -> "y"),
+        terminal(0, as("ops", "topic alter d --config retention.ms=7ms"), () -> "y"),
         "an unknown number of records",
         PROMPT,
         "is now");

@@ -97,7 +97,7 @@ class RegistryHttpIT {
     for (String command :
         List.of(
             "topic delete %s --yes",
-            "topic alter %s --config retention.ms=1", "log append %s 0 --key k --value v")) {
+            "topic alter %s --config retention.ms=1ms", "log append %s 0 --key k --value v")) {
       Launcher.Result result = broker.run("admin", command.replace("%s", BuiltInRegistry.TOPIC));
       assertTrue(result.exitCode() != 0 && result.err().contains("internal"), result::toString);
     }

@@ -115,6 +115,10 @@ class ContainerImageIT {
     containers.add(name);
     List<String> command = new ArrayList<>(List.of("run", "--detach", "--pull=never"));
     command.add("--env=AWS_EC2_METADATA_DISABLED=true");
+    if (containers.size() == 1) {
+      // A later container finds data on the volume, and needs no host.
+      command.add("--env=MINIKAFKA_HOST=0.0.0.0");
+    }
     command.addAll(List.of("--name", name, "--read-only", "--cap-drop=ALL"));
     command.addAll(List.of("--volume", VOLUME + ":/var/lib/minikafka"));
     command.addAll(Podman.runOptions());

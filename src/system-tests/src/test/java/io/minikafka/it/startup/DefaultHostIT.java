@@ -75,11 +75,14 @@ class DefaultHostIT {
   }
 
   @Test
-  void theImagesDefaultServesOtherMachines() throws Exception {
+  void theImagesDefaultServesOtherMachinesOnlyFromExistingData() throws Exception {
     String name = "MINIKAFKA_DEFAULT_HOST";
     String value =
         Files.readString(Path.of("deploy/container/Containerfile"))
             .replaceFirst("(?s).*\nENV " + name + "=(\\S+).*", "$1");
+    broker(Map.of(name, value)).start().assertRefused(1, "MINIKAFKA_HOST=0.0.0.0");
+    assertEquals(143, serve(Map.of(name, value, "MINIKAFKA_HOST", "0.0.0.0")).terminate());
+
     Node broker = serve(Map.of(name, value, "MINIKAFKA_ADVERTISED_HOST", "broker"));
     assertEquals(List.of(8080, 9092), openPorts("client", address));
     broker.awaitOutput("Authentication is disabled");

@@ -4,17 +4,20 @@ import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.ClusterMode;
 import io.minikafka.app.settings.ClusterSettings;
 import io.minikafka.app.settings.ListenerConfig;
+import io.minikafka.app.settings.SecuritySettings;
 import io.minikafka.bookkeeper.peer.Peer;
 import io.smallrye.config.ConfigValue;
 import io.smallrye.config.SmallRyeConfig;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Where the broker listens if {@code minikafka.host} is not set.
  *
  * <ol>
- *   <li>In our images, on all addresses: the container's published ports decide who can connect.
+ *   <li>In our images, on all addresses: the container's published ports decide who can connect. A
+ *       new deployment must confirm that; see {@link #isOpenByDefault}.
  *   <li>With security, on all addresses.
  *   <li>Otherwise on {@code localhost}, because every client has full access. If other settings
  *       expect other machines, the broker refuses to start rather than be unreachable.
@@ -51,6 +54,13 @@ public final class DefaultHost {
   public static boolean isLocalhostByDefault(SmallRyeConfig config) {
     ConfigValue host = config.getConfigValue(SETTING);
     return SettingNormalizer.isDefault(host) && LOCALHOST.equals(host.getValue());
+  }
+
+  /** Whether an image lets every client in, although neither the host nor security is set. */
+  public static boolean isOpenByDefault(SmallRyeConfig config) {
+    return config.getOptionalValue(IMAGE_VARIABLE, String.class).isPresent()
+        && Stream.of(SETTING, SecuritySettings.ENABLED)
+            .noneMatch(name -> SettingsReader.isGiven(config, name));
   }
 
   /** Why the default does not suit the other settings. */

@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -139,6 +140,13 @@ public final class SettingNormalizer implements ConfigSourceInterceptor {
   public static boolean isFromEnvironmentOrFile(ConfigValue value) {
     return value.getSourceOrdinal() > DerivedSettings.ORDINAL
         && value.getSourceOrdinal() <= EnvConfigSource.ORDINAL;
+  }
+
+  /** The operator's text, before its unit is converted. Empty for a default or a derived value. */
+  public static Optional<String> typed(ConfigValue value) {
+    return Optional.ofNullable(value.getRawValue())
+        .filter(_ -> value.getSourceOrdinal() > DerivedSettings.ORDINAL)
+        .map(raw -> QUOTED.matcher(raw.strip()).replaceAll("$2"));
   }
 
   private Map<String, String> spellings(ConfigSourceInterceptorContext context) {

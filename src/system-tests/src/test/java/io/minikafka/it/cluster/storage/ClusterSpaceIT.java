@@ -80,7 +80,7 @@ class ClusterSpaceIT {
         }
       }
       awaitSpaceOfTopics(cluster, 4);
-      operator.run(0, "topic alter expired --config retention.ms=1 --yes");
+      operator.run(0, "topic alter expired --config retention.ms=1ms --yes");
       awaitSpaceOfTopics(cluster, 3);
       operator.run(0, "topic alter compacted --config cleanup.policy=compact --yes");
       awaitSpaceOfTopics(cluster, 2);
