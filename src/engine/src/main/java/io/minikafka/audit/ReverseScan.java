@@ -26,6 +26,9 @@ final class ReverseScan {
   private final Deque<Stored> window = new ArrayDeque<>();
   private long start;
 
+  /** The offset of the first event that is needed. */
+  private long first;
+
   /** The offsets from here on have been read. */
   private long end;
 
@@ -49,8 +52,10 @@ final class ReverseScan {
     }
     try {
       if (sinceMs > 0) {
-        long first = partition.offsetForTime(sinceMs).offset();
-        start = first < 0 ? this.end : first;
+        long found = partition.offsetForTime(sinceMs).offset();
+        first = found < 0 ? partition.highWatermark() : found;
+        // If the offset before it is lost or corrupt, its event may be a needed one.
+        start = Math.max(start, first - 1);
       }
     } catch (IOException _) {
       // The scan then reads everything, and reports what it cannot.
@@ -108,14 +113,16 @@ final class ReverseScan {
     } finally {
       entries.blob().release();
     }
-    var reader = new RecordReader(bytes.flip(), from, true);
+    var reader = new RecordReader(bytes.flip(), from, Long.MAX_VALUE, this::reportLost);
     long next = from;
     try {
       for (RecordView record = reader.next();
           record != null && record.offset() < end;
           record = reader.next()) {
-        window.add(
-            new Stored(record.offset(), EventJson.read(record.value().orElseThrow().toArray())));
+        if (record.offset() >= first) {
+          byte[] json = record.value().orElseThrow().toArray();
+          window.add(new Stored(record.offset(), EventJson.read(json)));
+        }
         next = record.offset() + 1;
       }
       if (next == from && bytes.limit() > 0) {
@@ -129,6 +136,13 @@ final class ReverseScan {
       // The next read begins with the unreadable event, and reports it.
     }
     return Math.max(next, from + 1);
+  }
+
+  /** A read can begin inside the gap, so only its end gives the same text each time. */
+  private void reportLost(long from, long to) {
+    if (from < end) {
+      report("lacks the events that a repair removed before offset " + to);
+    }
   }
 
   private void report(String problem) {

@@ -338,6 +338,10 @@ class EngineAuditTest {
     assertEquals(
         List.of("first", "third"),
         events("topic.create").stream().map(AuditEvent::resource).toList());
+    assertEquals(
+        List.of(
+            "partition 0 of the audit trail lacks the events that a repair removed before offset 3"),
+        page("topic", 100, List.of()).problems());
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.minikafka.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
@@ -27,6 +28,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -34,7 +36,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
-/** A broker with a bucket and security, and a browser that is logged in as its superuser. */
+/**
+ * A broker with a bucket, security and an audit trail, and a browser that is logged in as its
+ * superuser.
+ */
 abstract class SecuredConsole {
   @TempDir static Path dir;
   static Garage garage;
@@ -52,6 +57,7 @@ abstract class SecuredConsole {
             S3Server.env(bucket.environment()),
             dir.resolve("data"),
             "--bucket=" + S3Server.url("console"),
+            "-Dminikafka.audit.enabled=true",
             "-Dminikafka.security.enabled=true",
             "-Dminikafka.security.admin-password-file="
                 + Files.writeString(dir.resolve("password"), "p"));
@@ -65,8 +71,23 @@ abstract class SecuredConsole {
             .intercept(MetadataUtils.newAttachHeadersInterceptor(login))
             .build();
     browser = new Browser(dir, broker.httpPort());
-    browser.open("/ui/").fill("user", "admin").fill("password", "p").press("Log in");
-    browser.sees("Log out");
+    logIn("admin");
+  }
+
+  static void logIn(String user) {
+    browser.open("/ui/").fill("user", user).fill("password", "p").press("Log in").sees("Log out");
+  }
+
+  /** Runs a command as the superuser, and returns both of its outputs. */
+  static String command(int exitCode, String line) throws IOException, InterruptedException {
+    List<String> words = new ArrayList<>(List.of(System.getProperty("it.launcher")));
+    words.addAll(List.of(line.split(" ")));
+    words.addAll(List.of("--admin", "127.0.0.1:" + broker.httpPort(), "--user", "admin"));
+    words.addAll(List.of("--password-file", dir.resolve("password").toString()));
+    Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertEquals(exitCode, process.waitFor(), output);
+    return output;
   }
 
   @AfterAll
@@ -103,6 +124,11 @@ abstract class SecuredConsole {
     for (int batch = 0; batch < 3; batch++) {
       append(topic, 5);
     }
+    corruptAndVerify(topic, id);
+  }
+
+  /** Overwrites the middle of the topic's first segment. */
+  static void corruptAndVerify(String topic, String id) throws IOException {
     Path segment = dir.resolve("data", id, "0", "%020d.log".formatted(0));
     try (var file = new RandomAccessFile(segment.toFile(), "rw")) {
       file.seek(file.length() / 2);

@@ -1,6 +1,5 @@
 package io.minikafka.console;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -353,15 +352,8 @@ class TruthfulConsoleIT extends SecuredConsole {
           group alter typed --config errors.deadletterqueue.topic.name=none | topic 'none' does not exist
           """)
   void theCommandLineWarnsToo(String command, String warning) throws Exception {
-    List<String> words = new ArrayList<>(List.of(System.getProperty("it.launcher")));
-    words.addAll(List.of(command.split(" ")));
-    words.addAll(List.of("--admin", "127.0.0.1:" + broker.httpPort(), "--user", "admin"));
-    words.addAll(List.of("--password-file", dir.resolve("password").toString()));
-    Process process =
-        new ProcessBuilder(words).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
-    String errors = new String(process.getErrorStream().readAllBytes(), UTF_8);
+    String errors = command(0, command);
 
-    assertEquals(0, process.waitFor(), errors);
     assertTrue(errors.contains("warning: ") && errors.contains(warning), errors);
   }
 

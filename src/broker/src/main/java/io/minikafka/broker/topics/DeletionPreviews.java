@@ -159,7 +159,7 @@ public final class DeletionPreviews {
     return new Preview(OptionalLong.of(records), exact, lowered, isProtected, false);
   }
 
-  /** Includes the records that are beyond a limit, but stay until their whole segment is. */
+  /** Records beyond a limit stay until their whole segment is, so they make it an upper bound. */
   private Cutoff beyondLimits(Partition partition, Retention limits) throws IOException {
     long nowMs = wallClock.millis();
     Cutoff byAge = beyondAge(partition, limits, nowMs);
@@ -189,12 +189,12 @@ public final class DeletionPreviews {
         high = middle;
       }
     }
-    if (low == 0 || low >= partition.maintenance().remoteEnd()) {
-      return new Cutoff(low, true);
-    }
-    // Times inside a remote segment are estimates, so all of that segment counts.
     List<SegmentDescription> next = partition.maintenance().segments(low, 1);
-    return new Cutoff(next.isEmpty() ? Long.MAX_VALUE : next.getFirst().baseOffset(), false);
+    long segmentEnd = next.isEmpty() ? partition.snapshot().end() : next.getFirst().baseOffset();
+    // Times inside a remote segment are estimates, so all of that segment counts.
+    return low == 0 || low >= partition.maintenance().remoteEnd()
+        ? new Cutoff(low, low == segmentEnd)
+        : new Cutoff(segmentEnd, false);
   }
 
   /** The end of the last segment that has bytes beyond the limit. */

@@ -130,7 +130,7 @@ final class SearchReport {
     SearchProgress progress = last.getProgress();
     return String.format(
         Locale.ROOT,
-        "found %,d of %s, %s in %.1f s",
+        "found %,d of %s, read %s in %.1f s",
         progress.getMatchedRecords(),
         Counted.grouped(progress.getScannedRecords(), "record"),
         Formats.size(progress.getScannedBytes()),

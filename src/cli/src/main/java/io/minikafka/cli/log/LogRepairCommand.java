@@ -9,6 +9,8 @@ import io.minikafka.cli.option.PartitionParameters;
 import io.minikafka.cli.option.WholeNumber;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.JsonObject;
+import io.minikafka.cli.output.ShellCommand;
+import io.minikafka.cli.topic.RestoreText;
 import io.minikafka.text.LossAdvice;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -101,7 +103,7 @@ final class LogRepairCommand extends ChangeCommand {
     return admin.logs(stub -> stub.repairPartition(request));
   }
 
-  private void print(LogServiceRepairPartitionResponse repair, boolean isPlan) {
+  private void print(LogServiceRepairPartitionResponse repair, boolean isPlan) throws IOException {
     printResult(
         JsonObject.of(of.topic, of.partition)
             .put("dryRun", isPlan)
@@ -119,7 +121,8 @@ final class LogRepairCommand extends ChangeCommand {
         describe(repair, isPlan).toArray(String[]::new));
   }
 
-  private List<String> describe(LogServiceRepairPartitionResponse repair, boolean isPlan) {
+  private List<String> describe(LogServiceRepairPartitionResponse repair, boolean isPlan)
+      throws IOException {
     long from = repair.getLost().getFromOffset();
     long count = repair.getLost().getToOffset() - from;
     String was = isPlan ? "would be" : "was";
@@ -138,6 +141,18 @@ final class LogRepairCommand extends ChangeCommand {
         .forEach(name -> lines.add("  %s %s rewritten".formatted(name, was)));
     repair.getRemovedFilesList().forEach(name -> lines.add("  %s %s deleted".formatted(name, was)));
     repair.getScheduleWarningsList().forEach(warning -> lines.add("  " + warning));
+    if (isPlan && count > 0) {
+      admin
+          .call(stub -> RestoreText.lastSoundPoint(stub, of.topic))
+          .ifPresent(point ->
+              lines.add(
+                  "%s: minikafka %s"
+                      .formatted(
+                          RestoreText.restoreAdvice(point),
+                          new ShellCommand("topic restore", of.topic)
+                              .option("--at", Formats.instant(point.getTime()))
+                              .option("--as", of.topic + "-old"))));
+    }
     return lines;
   }
 }

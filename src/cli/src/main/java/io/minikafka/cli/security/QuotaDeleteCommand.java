@@ -29,7 +29,7 @@ final class QuotaDeleteCommand extends QuotaChangeCommand {
     if (!consent.asks()) {
       return true;
     }
-    shown = current();
+    shown = Optional.of(current().orElseGet(Quota::getDefaultInstance));
     shown.ifPresent(quota ->
         out()
             .println(

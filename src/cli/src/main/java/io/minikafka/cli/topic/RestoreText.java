@@ -1,8 +1,12 @@
 package io.minikafka.cli.topic;
 
+import io.grpc.StatusRuntimeException;
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.RestoredTopic;
 import io.minikafka.admin.v1.SuspendedSetting;
+import io.minikafka.admin.v1.TopicPoint;
+import io.minikafka.admin.v1.TopicServiceGrpc.TopicServiceBlockingStub;
+import io.minikafka.admin.v1.TopicServiceListPointsRequest;
 import io.minikafka.admin.v1.TopicServiceRestoreResponse;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.ShellCommand;
@@ -10,6 +14,7 @@ import io.minikafka.text.Printable;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Describes topic restores, for the command line and the console. */
 public final class RestoreText {
@@ -19,6 +24,29 @@ public final class RestoreText {
     if (!undoWarning.isEmpty()) {
       err.println("warning: " + undoWarning);
     }
+  }
+
+  /**
+   * The newest point of a corrupt topic from before the corruption was found. Empty also without a
+   * history or if the bucket fails, which must not prevent a repair.
+   */
+  public static Optional<TopicPoint> lastSoundPoint(TopicServiceBlockingStub topics, String name) {
+    try {
+      return topics
+          .listPoints(TopicServiceListPointsRequest.newBuilder().setName(name).build())
+          .getPointsList()
+          .stream()
+          .filter(point -> !point.getDeleted() && point.getOffsetCount() > 0)
+          .filter(point -> point.getProblemCount() == 0 && !point.getLacksObjects())
+          .findFirst();
+    } catch (StatusRuntimeException _) {
+      return Optional.empty();
+    }
+  }
+
+  public static String restoreAdvice(TopicPoint sound) {
+    return "the recovery point of %s may still have these records; restore it under another name"
+        .formatted(Formats.instant(sound.getTime()));
   }
 
   public static String progress(TopicServiceRestoreResponse progress) {

@@ -36,7 +36,9 @@ final class TopicPointsCommand extends AdminCommand {
         admin.call(stub -> stub.listPoints(request)).getPointsList(),
         TopicPointsCommand::json,
         TopicPointsCommand::table,
-        topic.isEmpty() ? "the history has no deleted topics" : "no recovery point has this topic");
+        topic.isEmpty()
+            ? "the history has no deleted topics that you may see"
+            : "no recovery point that you may see has this topic");
     return 0;
   }
 

@@ -154,12 +154,11 @@ final class RecordList {
     long matched = found.matched();
     String totals =
         query.hasConditions()
-            ? "%s match%s in %s (%s)"
+            ? "%s match%s in %s"
                 .formatted(
                     Cell.count(matched).label(),
                     matched == 1 ? "" : "es",
-                    Counted.grouped(found.scanned(), "record"),
-                    Cell.bytes(found.scannedBytes()).label())
+                    Counted.grouped(found.scanned(), "record"))
             : Counted.grouped(matched, "record");
     if (response.getEnd() == SearchEnd.SEARCH_END_UNSPECIFIED) {
       double left =

@@ -6,12 +6,11 @@ import io.minikafka.console.ui.Hidden;
 import java.util.List;
 
 /** What all pages of a search have found so far. Load more posts the totals back. */
-record SearchTotals(long matched, long scanned, long scannedBytes) {
-  static final SearchTotals NONE = new SearchTotals(0, 0, 0);
+record SearchTotals(long matched, long scanned) {
+  static final SearchTotals NONE = new SearchTotals(0, 0);
 
   static SearchTotals posted(Request request) {
-    return new SearchTotals(
-        count(request, "matched"), count(request, "scanned"), count(request, "scanned-bytes"));
+    return new SearchTotals(count(request, "matched"), count(request, "scanned"));
   }
 
   private static long count(Request request, String field) {
@@ -21,14 +20,10 @@ record SearchTotals(long matched, long scanned, long scannedBytes) {
   List<Hidden> fields() {
     return List.of(
         new Hidden("matched", Long.toString(matched)),
-        new Hidden("scanned", Long.toString(scanned)),
-        new Hidden("scanned-bytes", Long.toString(scannedBytes)));
+        new Hidden("scanned", Long.toString(scanned)));
   }
 
   SearchTotals plus(SearchProgress page) {
-    return new SearchTotals(
-        matched + page.getMatchedRecords(),
-        scanned + page.getScannedRecords(),
-        scannedBytes + page.getScannedBytes());
+    return new SearchTotals(matched + page.getMatchedRecords(), scanned + page.getScannedRecords());
   }
 }

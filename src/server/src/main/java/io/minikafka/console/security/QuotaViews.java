@@ -1,5 +1,6 @@
 package io.minikafka.console.security;
 
+import io.grpc.Status;
 import io.minikafka.admin.v1.Quota;
 import io.minikafka.admin.v1.QuotaServiceGrpc;
 import io.minikafka.admin.v1.QuotaServiceListRequest;
@@ -18,7 +19,7 @@ import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
 import io.minikafka.text.Units;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Optional;
 
 /** Lists, sets and deletes byte-rate quotas. An empty user name stands for the default. */
 public final class QuotaViews {
@@ -26,6 +27,7 @@ public final class QuotaViews {
   private static final Url SET = Url.of("quotas/set");
   private static final String DEFAULT = "(default)";
   private static final String STORED = "stored-";
+  private static final Quota NONE = Quota.getDefaultInstance();
 
   private QuotaViews() {}
 
@@ -72,44 +74,50 @@ public final class QuotaViews {
   }
 
   public static Dialog askSet(Request request) {
-    Quota stored = stored(request);
-    var dialog =
-        new Dialog("Set a quota", QUOTAS)
-            .add(
-                Field.text("user", "User")
-                    .filledWith(request.query("user"))
-                    .explained(
-                        "Leave it empty for the default, which applies to each user without a rate."));
-    addRate(request, dialog, "produce", "Produce rate", stored.getProduceBytesPerSecond());
-    addRate(request, dialog, "fetch", "Fetch rate", stored.getFetchBytesPerSecond());
-    return dialog.submit("Set quota");
-  }
-
-  /** The quota that the URL names. It has no rates if there is none. */
-  private static Quota stored(Request request) {
     String named = request.query("user");
-    List<Quota> all = named.isEmpty() ? List.of() : quotas(request);
-    return all.stream()
-        .filter(quota -> quota.getUser().equals(user(named)))
-        .findFirst()
-        .orElse(Quota.getDefaultInstance());
+    Optional<Quota> found = named.isEmpty() ? Optional.empty() : find(request, user(named));
+    var dialog =
+        new Dialog(named.equals(DEFAULT) ? "Set the default quota" : "Set a quota", QUOTAS);
+    if (!named.equals(DEFAULT)) {
+      Field user = Field.text("user", "User").filledWith(named);
+      dialog.add(
+          found.isPresent()
+              ? user.mandatory().explained("If you change it, the quota moves to that user.")
+              : user.explained(
+                  "Leave it empty for the default, which applies to each user without a rate."));
+    }
+    Quota stored = found.orElse(NONE);
+    return carryRates(dialog, stored)
+        .add(rateField(request, "produce", "Produce rate", stored.getProduceBytesPerSecond()))
+        .add(rateField(request, "fetch", "Fetch rate", stored.getFetchBytesPerSecond()))
+        .submit("Set quota");
   }
 
-  /** A rate in the URL is a proposal, so the dialog carries the stored rate to compare it with. */
-  private static void addRate(
-      Request request, Dialog dialog, String name, String label, long storedRate) {
-    // After an error, the fields keep their text, and so must the rate that it is compared with.
-    String stored = request.form().getOrDefault(STORED + name, exact(storedRate));
+  private static Optional<Quota> find(Request request, String user) {
+    return quotas(request).stream().filter(quota -> quota.getUser().equals(user)).findFirst();
+  }
+
+  /** A rate in the URL is a proposal. */
+  private static Field rateField(Request request, String name, String label, long stored) {
     String hint =
-        stored.isEmpty()
-            ? "If it is empty, this rate stays as it is."
-            : "Clear it to remove this rate.";
-    dialog
-        .add(
-            Field.text(name, label)
-                .filledWith(request.query(name).isEmpty() ? stored : request.query(name))
-                .explained("Bytes per second, such as 10MiB. " + hint))
-        .carry(STORED + name, stored);
+        stored == 0 ? "If it is empty, this rate stays as it is." : "Clear it to remove this rate.";
+    return Field.text(name, label)
+        .filledWith(request.query(name).isEmpty() ? exact(stored) : request.query(name))
+        .explained("Bytes per second, such as 10MiB. " + hint);
+  }
+
+  private static Dialog carryRates(Dialog dialog, Quota stored) {
+    return dialog
+        .carry(STORED + "produce", exact(stored.getProduceBytesPerSecond()))
+        .carry(STORED + "fetch", exact(stored.getFetchBytesPerSecond()));
+  }
+
+  /** The rates that the dialog showed; {@link #NONE} for a new quota. */
+  private static Quota shown(Request request) {
+    return Quota.newBuilder()
+        .setProduceBytesPerSecond(bytes(request.field(STORED + "produce")))
+        .setFetchBytesPerSecond(bytes(request.field(STORED + "fetch")))
+        .build();
   }
 
   private static String user(String name) {
@@ -117,31 +125,69 @@ public final class QuotaViews {
   }
 
   public static Response set(Request request) {
+    String old = user(request.query("user"));
+    String user = user(UserNames.parse(request.field("user")));
     long produce = bytes(request.field("produce"));
     long fetch = bytes(request.field("fetch"));
-    if (produce == 0 && fetch == 0) {
+    Quota shown = shown(request);
+    boolean moves = !shown.equals(NONE) && !user.equals(old);
+    if (produce == 0 && fetch == 0 && (shown.equals(NONE) || moves)) {
       throw Request.invalid("Give a produce rate, a fetch rate or both.");
     }
-    String user = user(UserNames.parse(request.field("user")));
-    QuotaServiceSetResponse response = set(request, edited(request, change(user, produce, fetch)));
-    return new Response.Redirect(QUOTAS, "Set " + name(user) + ".")
-        .warning(response.getQuota().getWarning())
+    var change = change(user, produce, fetch);
+    var response = moves ? move(request, old, change) : set(request, edited(request, change));
+    Quota now = response.getQuota();
+    String notice =
+        moves
+            ? "Moved %s to %s.".formatted(name(old), user)
+            : (now.getProduceBytesPerSecond() == 0 && now.getFetchBytesPerSecond() == 0
+                    ? "Deleted %s."
+                    : "Set %s.")
+                .formatted(name(user));
+    return new Response.Redirect(QUOTAS, notice)
+        .warning(now.getWarning())
         .warnings(response.getWarningsList());
   }
 
-  /** Omits a rate that the form does not change, because it may have been set since. */
+  /** Omits a rate that the form does not change, and so allows that it has been set since. */
   private static QuotaServiceSetRequest.Builder edited(
       Request request, QuotaServiceSetRequest.Builder change) {
-    boolean sameUser = change.getUser().equals(user(request.query("user")));
-    Predicate<String> untouched =
-        rate -> request.field(rate).strip().equals(sameUser ? request.field(STORED + rate) : "");
-    if (untouched.test("produce")) {
+    Quota shown = shown(request);
+    Quota current = shown.equals(NONE) ? NONE : require(request, change.getUser());
+    Quota.Builder expected = shown.toBuilder();
+    if (change.getProduceBytesPerSecond() == shown.getProduceBytesPerSecond()) {
       change.clearProduceBytesPerSecond();
+      expected.setProduceBytesPerSecond(current.getProduceBytesPerSecond());
     }
-    if (untouched.test("fetch")) {
+    if (change.getFetchBytesPerSecond() == shown.getFetchBytesPerSecond()) {
       change.clearFetchBytesPerSecond();
+      expected.setFetchBytesPerSecond(current.getFetchBytesPerSecond());
     }
-    return change;
+    return shown.equals(NONE) ? change : change.setExpectedQuota(expected);
+  }
+
+  /** Sets the new quota first, so that an invalid name loses nothing. */
+  private static QuotaServiceSetResponse move(
+      Request request, String old, QuotaServiceSetRequest.Builder change) {
+    if (change.getIsDefault() || find(request, change.getUser()).isPresent()) {
+      throw Request.invalid("Name a user who has no quota yet.");
+    }
+    if (!require(request, old).toBuilder()
+        .clearUser()
+        .clearWarning()
+        .build()
+        .equals(shown(request))) {
+      throw Request.invalid("The quota was changed since the preview; nothing was changed.");
+    }
+    QuotaServiceSetResponse response = set(request, change.setExpectedQuota(NONE));
+    set(request, change(old, 0, 0).setExpectedQuota(shown(request)));
+    return response;
+  }
+
+  private static Quota require(Request request, String user) {
+    return find(request, user)
+        .orElseThrow(() ->
+            Status.NOT_FOUND.withDescription(name(user) + " does not exist").asRuntimeException());
   }
 
   /** Rejects 0, which could be meant as either blocked or unlimited. */
@@ -158,7 +204,7 @@ public final class QuotaViews {
   public static Dialog askDelete(Request request) {
     String user = request.query("user");
     set(request, change(user, 0, 0).setValidateOnly(true));
-    return new Dialog("Delete " + name(user) + "?", QUOTAS)
+    return carryRates(new Dialog("Delete " + name(user) + "?", QUOTAS), require(request, user))
         .text(
             user.isEmpty()
                 ? "Users without a quota of their own become unlimited."
@@ -168,8 +214,11 @@ public final class QuotaViews {
   }
 
   public static Response delete(Request request) {
-    set(request, change(request.query("user"), 0, 0));
-    return new Response.Redirect(QUOTAS, "Deleted " + name(request.query("user")) + ".");
+    String user = request.query("user");
+    Quota current = require(request, user);
+    Quota shown = shown(request);
+    set(request, change(user, 0, 0).setExpectedQuota(shown.equals(NONE) ? current : shown));
+    return new Response.Redirect(QUOTAS, "Deleted " + name(user) + ".");
   }
 
   private static String name(String user) {

@@ -6,7 +6,9 @@ import io.minikafka.admin.v1.LogServiceRepairPartitionRequest;
 import io.minikafka.admin.v1.LogServiceRepairPartitionResponse;
 import io.minikafka.admin.v1.OffsetRange;
 import io.minikafka.admin.v1.RepairAction;
+import io.minikafka.admin.v1.TopicServiceGrpc;
 import io.minikafka.cli.output.ShellCommand;
+import io.minikafka.cli.topic.RestoreText;
 import io.minikafka.console.http.Problem;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Alert;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class RepairActions {
   private static final Url VERIFY = Url.of("verify");
   private static final int DEADLINE_MINUTES = 10;
+  private static final int POINTS_DEADLINE_S = 5;
 
   private RepairActions() {}
 
@@ -44,7 +47,18 @@ public final class RepairActions {
   }
 
   public static Dialog ask(Request request) {
-    return new Dialog("Repair " + partition(request), VERIFY)
+    var dialog = new Dialog("Repair " + partition(request), VERIFY);
+    var topics =
+        TopicServiceGrpc.newBlockingStub(request.admin())
+            .withDeadlineAfter(POINTS_DEADLINE_S, TimeUnit.SECONDS);
+    RestoreText.lastSoundPoint(topics, request.query("topic"))
+        .ifPresent(point ->
+            dialog.add(
+                new Alert(
+                    Tone.WARNING,
+                    Sentence.of(RestoreText.restoreAdvice(point)),
+                    RestoreViews.restoreLink(point))));
+    return dialog
         .add(
             Field.select("method", "Method")
                 .option("skip", "Skip the corrupt records and keep all others")

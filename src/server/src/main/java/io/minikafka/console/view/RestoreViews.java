@@ -29,6 +29,7 @@ import io.minikafka.console.ui.Sentence;
 import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
+import io.minikafka.security.acl.Operation;
 import io.minikafka.text.Pasted;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,8 +70,9 @@ public final class RestoreViews {
       }
       return page.add(new EmptyState("No history", Problem.of(e).message()));
     }
+    String scope = request.access().allowsCluster(Operation.ALTER) ? "" : " that you may see";
     var table =
-        new Table<>(name.isEmpty() ? "deleted topics" : "recovery points", points)
+        new Table<>((name.isEmpty() ? "deleted topics" : "recovery points") + scope, points)
             .text(
                 "Topic",
                 point ->
@@ -97,7 +99,7 @@ public final class RestoreViews {
     return page.add(table.paged(request.url()));
   }
 
-  private static Link restoreLink(TopicPoint point) {
+  static Link restoreLink(TopicPoint point) {
     String name = point.getTopic().getName();
     return Link.action(
         "Restore",

@@ -13,6 +13,7 @@ import io.minikafka.admin.v1.Segment;
 import io.minikafka.admin.v1.Setting;
 import io.minikafka.admin.v1.SettingSource;
 import io.minikafka.admin.v1.Topic;
+import io.minikafka.admin.v1.TopicServiceDeleteRequest;
 import io.minikafka.admin.v1.TopicServiceDescribeRequest;
 import io.minikafka.admin.v1.TopicServiceDescribeResponse;
 import io.minikafka.admin.v1.TopicServiceGrpc;
@@ -29,6 +30,7 @@ import io.minikafka.console.ui.Region;
 import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
+import io.minikafka.text.Units;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -36,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -206,8 +209,27 @@ public final class TopicViews {
     if (request.offers().includes(deleteRecords) && hasOffsets(describeListed(request, name))) {
       page.action(deleteRecords.dangerous());
     }
-    page.action(Link.action("Delete topic", Urls.topic(name, "/delete")).dangerous());
-    return page;
+    Link delete = Link.action("Delete topic", Urls.topic(name, "/delete")).dangerous();
+    return request.offers().includes(delete) && isProtected(request)
+        ? page.badge(Cell.badge("protected", Tone.NEUTRAL))
+        : page.action(delete);
+  }
+
+  /**
+   * Asks the broker, because a setting can protect all topics, and configs may be hidden. The page
+   * does not wait long for other topic changes.
+   */
+  private static boolean isProtected(Request request) {
+    var delete = TopicServiceDeleteRequest.newBuilder().setName(request.name());
+    try {
+      var _ =
+          TopicServiceGrpc.newBlockingStub(request.admin())
+              .withDeadlineAfter(2, TimeUnit.SECONDS)
+              .delete(delete.setValidateOnly(true).build());
+      return false;
+    } catch (StatusRuntimeException e) {
+      return e.getStatus().getCode() == Status.Code.FAILED_PRECONDITION;
+    }
   }
 
   private static boolean hasOffsets(TopicServiceDescribeResponse topic) {
@@ -302,7 +324,7 @@ public final class TopicViews {
     return readable(setting.getKey(), setting.getValue());
   }
 
-  /** The value of a topic's or group's config with a unit, if its name gives one. */
+  /** The exact value of a topic's or group's config, with a unit, if its name gives one. */
   static String readable(String key, String value) {
     boolean isTime = key.endsWith(".ms");
     if (!value.matches("-1|\\d{1,19}") || !(isTime || key.endsWith(".bytes"))) {
@@ -314,7 +336,8 @@ public final class TopicViews {
     }
     var time =
         Duration.newBuilder().setSeconds(number / 1000).setNanos((int) (number % 1000 * 1_000_000));
-    return (isTime ? Cell.duration(time.build()) : Cell.bytes(number)).label();
+    String rounded = (isTime ? Cell.duration(time.build()) : Cell.bytes(number)).label();
+    return Units.normalize(key, rounded).equals(value) ? rounded : Units.format(key, value);
   }
 
   public static Page segments(Request request) {

@@ -72,9 +72,11 @@ public final class VerifyViews {
   public static Page show(Request request) {
     var page = new Page("Verify and repair").refreshing();
     List<Topic> topics = TopicViews.all(request);
+    // A verification of all topics also reports those that the visitor may not describe.
+    String scope = request.access().isUnrestricted() ? "" : " in the topics that you may see";
     var table =
-        new Table<>("known corruption", known(request, topics))
-            .title("Known corruption")
+        new Table<>("known corruption" + scope, known(request, topics))
+            .title("Known corruption" + scope)
             .text("Topic", one -> Urls.topicLink(one.topic))
             .number("Partition", one -> Cell.id(one.partition))
             .text("Problem", one -> Cell.text(one.text))

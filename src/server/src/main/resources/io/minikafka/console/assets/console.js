@@ -201,6 +201,11 @@ document.addEventListener('htmx:afterSwap', ({target}) => {
   }
 });
 
+// Esc would hide a running change and its result. Browsers let a page cancel only the first Esc.
+const isRunning = () => dialog.querySelector('form[aria-busy]');
+dialog?.addEventListener('cancel', event => isRunning() && event.preventDefault());
+dialog?.addEventListener('close', () => isRunning() && dialog.showModal());
+
 document.addEventListener('click', event => {
   const target = event.target.closest('[data-close], [data-copy], [data-menu], [data-pick], [data-stop]');
   if (target?.matches('dialog [data-close]')) {
@@ -336,6 +341,8 @@ function isInUse(part) {
     || (!selection.isCollapsed && selection.containsNode(part, true));
 }
 
+let nextRefresh;
+
 async function refresh() {
   try {
     const url = location.href;
@@ -351,7 +358,8 @@ async function refresh() {
   } catch {
     showProblem('The broker cannot be reached, so this page is out of date. Retrying.', stale);
   }
-  setTimeout(refresh, REFRESH_MS);
+  clearTimeout(nextRefresh);
+  nextRefresh = setTimeout(refresh, REFRESH_MS);
 }
 
 /** Reading a streamed list is costly, so it is repeated only if the page names a newer version than the list. */
@@ -377,7 +385,7 @@ function counterpart(link, part, fresh) {
   return alike(fresh)[alike(part).indexOf(link)] ?? Object.assign(fresh, {tabIndex: -1});
 }
 
-if ('refresh' in document.body.dataset) setTimeout(refresh, REFRESH_MS);
+if ('refresh' in document.body.dataset) nextRefresh = setTimeout(refresh, REFRESH_MS);
 
 const streams = new WeakMap();
 
@@ -402,6 +410,7 @@ async function stream(form, submitter) {
     if (!control.signal.aborted) showProblem('The connection to the broker was lost. Try again.', area);
   }
   if (streams.get(form) === control) form.removeAttribute('aria-busy');
+  if ('thenRefresh' in form.dataset) refresh();
 }
 
 /** Applies each update of the response. A NUL ends an update. */

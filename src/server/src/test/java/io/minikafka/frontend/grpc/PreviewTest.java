@@ -42,7 +42,9 @@ class PreviewTest {
       broker.setTime(Instant.ofEpochMilli(6_000));
       assertEquals(0, preview(log, "retention.ms", 5_000).getRecordCount());
       assertEquals(45, preview(log, "retention.ms", 4_999).getRecordCount());
+      assertFalse(preview(log, "retention.ms", 4_999).getExact(), "the last segment stays");
       assertEquals(50, preview(log, "retention.ms", 999).getRecordCount());
+      assertTrue(preview(log, "retention.ms", 999).getExact());
     }
   }
 

@@ -209,8 +209,10 @@ class RecordSearchTest {
         request.setOrder(order).setValue(text("hit"));
         List<Long> times = new ArrayList<>();
         int calls = 0;
+        long searched = 0;
         do {
           var response = records.search(request);
+          searched += response.getProgress().getScannedRecords();
           response.getRecordsList().forEach(found -> times.add(found.getTimestampMs()));
           assertEquals(
               response.getRemainingCount() == 0,
@@ -223,6 +225,7 @@ class RecordSearchTest {
           Collections.sort(times);
         }
         assertEquals(order == SEARCH_ORDER_NEWEST_FIRST ? expected.reversed() : expected, times);
+        assertEquals(records.search(in("paged")).getRecordsCount(), searched, request::toString);
         assertTrue(calls > 5 || request.getMaxRecords() + request.getMaxScannedBytes() == 0);
       }
     }

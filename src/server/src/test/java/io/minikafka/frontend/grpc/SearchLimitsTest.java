@@ -163,7 +163,9 @@ class SearchLimitsTest {
     var found = LocalRecords.merge(LocalRecords.start(access, Caller.BROKER, newest));
 
     assertEquals(List.of(1_020_000L, 19_999L, 19_998L), offsets(found));
-    assertTrue(found.getProgress().getScannedRecords() < 1_000, found.getProgress()::toString);
+    long allBytes = search(in("t").setValue(text("none"))).getProgress().getScannedBytes();
+    assertTrue(
+        found.getProgress().getScannedBytes() < allBytes / 20, found.getProgress()::toString);
   }
 
   @Test

@@ -41,8 +41,21 @@ final class MatchQueue implements LogScanner.Visitor {
   private long windowOffsets = FIRST_WINDOW_OFFSETS;
   private @Nullable Window window;
 
-  /** A match at {@code from}, or skipped offsets. Lower ranks are returned first. */
-  record Hit(long from, long to, long rank, @Nullable Skipped skipped) {}
+  /** The records that have left the range. */
+  private long passedRecords;
+
+  /** The index of the last window's first record that has left the range. */
+  private long passedFromIndex;
+
+  /** The records that the last window has visited; in a forward search, all so far. */
+  private long visited;
+
+  /**
+   * A match at {@code from}, or skipped offsets. Lower ranks are returned first.
+   *
+   * @param index the number of records that were visited before it
+   */
+  record Hit(long from, long to, long rank, long index, @Nullable Skipped skipped) {}
 
   /** The offsets from {@code from} to the range's end, scanned up to {@code next}. */
   private static final class Window {
@@ -118,6 +131,17 @@ final class MatchQueue implements LogScanner.Visitor {
         next == null || !backward ? range.to : next.to);
   }
 
+  /** The records outside {@link #remaining}. */
+  long searchedRecords() {
+    Hit next = peek();
+    if (!backward) {
+      return next == null ? visited : next.index;
+    }
+    return next == null
+        ? passedRecords
+        : passedRecords - (next.index - passedFromIndex) - (next.skipped == null ? 1 : 0);
+  }
+
   void scan() {
     range.seekStartTime(scanner);
     if (range.size() == 0) {
@@ -141,6 +165,7 @@ final class MatchQueue implements LogScanner.Visitor {
     // Deleted offsets get one window of their own, so that they are reported once.
     long logStart = range.target.partition().snapshot().start();
     long from = range.to <= logStart ? 0 : Math.max(logStart, range.to - windowOffsets);
+    visited = 0;
     window = new Window(Math.max(range.from, from));
     return window;
   }
@@ -158,6 +183,8 @@ final class MatchQueue implements LogScanner.Visitor {
       return;
     }
     window = null;
+    passedFromIndex = open.overflowed ? hits.getFirst().index : 0;
+    passedRecords += visited - passedFromIndex;
     testedFrom = Math.min(testedFrom, open.from);
     range.to = open.overflowed ? hits.getFirst().from : open.from;
     unscannedRank = open.overflowed ? hits.getFirst().rank : open.firstRank;
@@ -182,14 +209,15 @@ final class MatchQueue implements LogScanner.Visitor {
       window.firstRank = rank;
     }
     if (matches) {
-      add(new Hit(record.offset, record.offset + 1, rank, null));
+      add(new Hit(record.offset, record.offset + 1, rank, visited, null));
     }
+    visited++;
     return backward || hits.size() < capacity;
   }
 
   @Override
   public void skipped(Skipped skipped) {
-    add(new Hit(skipped.from(), skipped.to(), Long.MIN_VALUE, skipped));
+    add(new Hit(skipped.from(), skipped.to(), Long.MIN_VALUE, visited, skipped));
   }
 
   /** Windows that kept doubling inside a long gap would then scan as many records before it. */

@@ -40,6 +40,9 @@ final class MergingScan implements ScanOrder {
   private final ShownRecord shown;
   private final SearchResults results;
 
+  /** The records of the partitions that are done. */
+  private long finishedRecords;
+
   MergingScan(
       Search search,
       List<ScanRange> ranges,
@@ -86,7 +89,9 @@ final class MergingScan implements ScanOrder {
         partition.remove();
       }
     } finally {
-      if (!partition.isDone()) {
+      if (partition.isDone()) {
+        finishedRecords += partition.searchedRecords();
+      } else {
         partitions.add(partition);
       }
     }
@@ -126,6 +131,11 @@ final class MergingScan implements ScanOrder {
           }
         };
     loader.scan(target, hit.from(), hit.to(), LogScanner.ONE_ENTRY_BYTES, visitor);
+  }
+
+  @Override
+  public long searchedRecords() {
+    return finishedRecords + partitions.stream().mapToLong(MatchQueue::searchedRecords).sum();
   }
 
   @Override

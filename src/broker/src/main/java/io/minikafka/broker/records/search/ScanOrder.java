@@ -11,6 +11,9 @@ interface ScanOrder {
   /** The non-empty ranges that a new search needs to return exactly the remaining results. */
   Stream<Search.Range> remaining();
 
+  /** Counts the records outside {@link #remaining}, so that the counts of pages can be added. */
+  long searchedRecords();
+
   static Stream<Search.Range> range(ScanRange of, long from, long to) {
     return from < to
         ? Stream.of(

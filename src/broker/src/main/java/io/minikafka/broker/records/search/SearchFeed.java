@@ -191,7 +191,7 @@ public final class SearchFeed extends SteppedFeed<SearchPage> {
     var progress =
         new SearchPage.Progress(
             scanner.bytes(),
-            scanner.records(),
+            order.searchedRecords(),
             results.matchedWithNextPage(),
             totalOffsets,
             remainingOffsets(),

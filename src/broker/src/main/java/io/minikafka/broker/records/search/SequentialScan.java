@@ -100,6 +100,11 @@ final class SequentialScan implements ScanOrder {
   }
 
   @Override
+  public long searchedRecords() {
+    return scanner.records();
+  }
+
+  @Override
   public Stream<Search.Range> remaining() {
     return ranges.stream().flatMap(range -> ScanOrder.range(range, range.from, range.to));
   }

@@ -12,6 +12,7 @@ import io.minikafka.broker.topics.TopicHistory;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.acl.Access;
+import io.minikafka.security.acl.Operation;
 import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;
@@ -49,7 +50,9 @@ public final class RestoreMessages {
 
   public static CompletableFuture<TopicServiceListPointsResponse> points(
       List<TopicHistory.Point> points, Access access, AuditReader trail) {
-    var visible = points.stream().filter(point -> access.seesTopic(point.name())).toList();
+    // A caller who may restore any topic needs to find it.
+    boolean seesAll = access.allowsCluster(Operation.ALTER);
+    var visible = points.stream().filter(one -> seesAll || access.seesTopic(one.name())).toList();
     var deleted = visible.stream().filter(TopicHistory.Point::deleted).map(TopicHistory.Point::id);
     return trail
         .deleters(deleted.collect(Collectors.toSet()))
