@@ -5,6 +5,7 @@ import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
 import io.minikafka.group.record.DeliveredRange;
+import io.minikafka.group.record.DeliveredRange.Failure;
 import io.minikafka.group.result.GroupNews;
 import io.minikafka.group.result.Rebalance;
 import io.minikafka.limit.Holder;
@@ -12,7 +13,10 @@ import io.minikafka.limit.LimitWarnings;
 import io.minikafka.text.Printable;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.StringJoiner;
+import java.util.stream.Collectors;
 
 /** Reports group and transaction events to the broker's log and metrics. */
 final class GroupEventReporter {
@@ -115,29 +119,35 @@ final class GroupEventReporter {
   }
 
   /**
-   * Logs the offsets that a share group has dropped: it will not redeliver their records, which
-   * were neither accepted nor dead-lettered. The message is not rate-limited, because it is the
-   * only trace of those that the group forgets.
+   * Logs the offsets that failed without a dead letter, and those that were deleted unfinished. The
+   * message is not rate-limited, because it is the only lasting trace of the latter.
    */
-  private static void log(GroupNews.Dropped dropped) {
+  private static void log(GroupNews.Dropped news) {
+    Map<Boolean, List<DeliveredRange>> byDeletion =
+        news.ranges().stream()
+            .collect(Collectors.partitioningBy(range -> range.failure() == Failure.DELETED));
+    byDeletion.forEach((isDeleted, ranges) -> {
+      if (!ranges.isEmpty()) {
+        log(news, isDeleted ? "dropped offsets" : "keeps failed offsets", ranges);
+      }
+    });
+  }
+
+  private static void log(GroupNews.Dropped news, String what, List<DeliveredRange> ranges) {
     var offsets = new StringJoiner(", ");
-    boolean deliberate = true;
-    for (DeliveredRange range : dropped.ranges()) {
-      offsets.add(
-          range.first()
-              + (range.length() == 1 ? "" : " to " + (range.end() - 1))
-              + " ("
-              + range.failure().label()
-              + ")");
-      deliberate &= range.failure() == DeliveredRange.Failure.REJECTED;
+    for (DeliveredRange range : ranges) {
+      String last = range.length() == 1 ? "" : " to " + (range.end() - 1);
+      offsets.add(range.first() + last + " (" + range.failure().label() + ")");
     }
+    boolean deliberate = ranges.stream().allMatch(range -> range.failure() == Failure.REJECTED);
     LOG.log(
         deliberate ? Level.INFO : Level.WARNING,
-        "group '%s' dropped offsets of %s/%d: %s"
+        "group '%s' %s of %s/%d: %s"
             .formatted(
-                Printable.of(dropped.group()),
-                dropped.topic(),
-                dropped.partition().partition(),
+                Printable.of(news.group()),
+                what,
+                news.topic(),
+                news.partition().partition(),
                 offsets));
   }
 

@@ -1,49 +1,58 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
+import io.minikafka.group.FailedArchive.Summary;
 import io.minikafka.group.record.FailedRange;
 import io.minikafka.group.record.GroupRecord;
 import io.minikafka.group.record.GroupRecord.FailedKey;
 import io.minikafka.group.record.GroupRecord.FailedPage;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * The positions of the records that failed in a share group without a dead-letter topic, kept so
- * that an operator can send them back.
+ * The positions of a share group's failed jobs, kept so that an operator can count, list and send
+ * them back. A job with a dead letter has the position of that letter, and any other that of its
+ * record.
  *
  * <p>They are stored apart from the committed offsets, in small pages, so that a failure rewrites
  * one page and other acknowledgements rewrite none. A page has ascending ranges of one partition.
  * Ranges never overlap, and the pages are in no order.
  *
  * <p>Nothing waits or is refused because of them. Beyond {@link #MAX_RANGES}, or when {@link
- * GroupTable#trimFailedRecords} needs their memory, the oldest are forgotten. Page 0 of their
- * partition counts those, and has no ranges.
+ * GroupTable#trimFailedRecords} needs their memory, the oldest move to the {@link FailedArchive}.
+ * Before format 8 they are forgotten instead. Page 0 of their partition counts those, and has no
+ * ranges.
  */
 public final class FailedRecords {
-  /** For each group. */
+  /** In memory, for each group. */
   public static final int MAX_RANGES = 10_000;
+
+  static final Comparator<FailedKey> ORDER =
+      Comparator.comparing(FailedKey::partition, CommittedOffsets::compare)
+          .thenComparingInt(FailedKey::page);
 
   private static final int PAGE_RANGES = 32;
   private static final int COUNT_PAGE = 0;
 
+  public final FailedArchive archive;
+
   private final String group;
 
   // Written by apply only.
-  private final NavigableMap<FailedKey, FailedPage> pages =
-      new TreeMap<>(
-          Comparator.comparing(FailedKey::partition, CommittedOffsets::compare)
-              .thenComparingInt(FailedKey::page));
+  private final NavigableMap<FailedKey, FailedPage> pages = new TreeMap<>(ORDER);
   private int rangeCount;
   private long bytes;
 
   FailedRecords(String group) {
     this.group = group;
+    this.archive = new FailedArchive(group);
   }
 
   /** Applies a page or its tombstone and returns the change in memory use. */
@@ -61,30 +70,61 @@ public final class FailedRecords {
     return bytes;
   }
 
-  boolean isEmpty() {
-    return pages.isEmpty();
+  int rangeCount() {
+    return rangeCount;
   }
 
-  /** A snapshot, ordered by partition. */
+  boolean isEmpty() {
+    return pages.isEmpty() && archive.isEmpty();
+  }
+
+  /** A snapshot without the archive, ordered by partition. */
   public List<FailedPage> pages() {
     return List.copyOf(pages.values());
   }
 
-  /** Adds a range, and joins it with adjacent ones that failed for the same reason. */
+  public List<PartitionId> partitions() {
+    return keys().map(FailedKey::partition).distinct().toList();
+  }
+
+  private Stream<FailedKey> keys() {
+    return Stream.concat(pages.keySet().stream(), archive.summaries().stream().map(Summary::key));
+  }
+
+  /** Those in memory, ascending. */
+  public List<FailedRange> ranges(PartitionId partition) {
+    return pagesOf(partition).stream()
+        .flatMap(page -> page.ranges().stream())
+        .sorted(Comparator.comparingLong(FailedRange::first))
+        .toList();
+  }
+
+  public long forgotten(PartitionId partition) {
+    return page(new FailedKey(group, partition, COUNT_PAGE)).forgotten();
+  }
+
+  /**
+   * Adds a range, and joins it with adjacent ones that failed alike in the same second. Without an
+   * archive, ranges are scarce, and the same reason is enough.
+   */
   public void add(EventContext context, PartitionId partition, FailedRange range) {
     long first = range.first();
     long end = range.end();
+    int attempts = range.attempts();
     for (FailedRange neighbor : overlapping(partition, first - 1, end + 1)) {
-      if (neighbor.reason() == range.reason()) {
+      boolean isAlike =
+          neighbor.attempts() == range.attempts() && neighbor.atMs() / 1000 == range.atMs() / 1000;
+      if (neighbor.reason() == range.reason() && (isAlike || !context.table.hasQueueFormat())) {
         first = Math.min(first, neighbor.first());
         end = Math.max(end, neighbor.end());
+        attempts = neighbor.attempts() == attempts ? attempts : 0;
       }
     }
     remove(context, partition, first, end);
-    insert(context, partition, new FailedRange(first, end, range.reason(), range.atMs()));
+    insert(context, partition, new FailedRange(first, end, range.reason(), range.atMs(), attempts));
   }
 
-  /** Removes the offsets from {@code first} to before {@code end}, and returns their ranges. */
+  /** Removes the offsets from {@code first} to before {@code end} from memory, and returns them. */
   public List<FailedRange> remove(
       EventContext context, PartitionId partition, long first, long end) {
     List<FailedRange> removed = new ArrayList<>();
@@ -110,23 +150,56 @@ public final class FailedRecords {
 
   /** Removes the records that have been deleted from their logs. */
   void removeBelow(EventContext context, GroupEvent.LogStarts starts) {
-    for (PartitionId id : pages.keySet().stream().map(FailedKey::partition).distinct().toList()) {
-      remove(context, id, 0, starts.start(id).orElse(0));
-    }
+    partitions().forEach(id -> removeDeleted(context, id, 0, starts.start(id).orElse(0)));
+  }
+
+  /** Removes offsets that the log no longer has, except from archived pages with other offsets. */
+  void removeDeleted(EventContext context, PartitionId partition, long first, long end) {
+    remove(context, partition, first, end);
+    archive.summariesOf(partition).stream()
+        .filter(page -> page.first() >= first && page.end() <= end)
+        .forEach(page -> context.delete(page.key()));
   }
 
   void deleteIf(EventContext context, Predicate<PartitionId> which) {
-    pages.keySet().stream()
-        .filter(key -> which.test(key.partition()))
-        .toList()
-        .forEach(context::delete);
+    keys().filter(key -> which.test(key.partition())).toList().forEach(context::delete);
+  }
+
+  /** Frees memory. With format 8, there must be a range in memory. */
+  void shrink(EventContext context) {
+    if (context.table.hasQueueFormat()) {
+      archiveOldest(context);
+    } else {
+      forgetOldest(context);
+    }
+  }
+
+  /** Takes the partition with the most pages, so that archived pages are few and large. */
+  private void archiveOldest(EventContext context) {
+    PartitionId partition =
+        Collections.max(partitions(), Comparator.comparingInt(id -> pagesOf(id).size()));
+    List<FailedRange> oldest = ranges(partition).stream().limit(FailedArchive.PAGE_RANGES).toList();
+    archive.add(context, partition, remove(context, partition, 0, oldest.getLast().end()));
+  }
+
+  /** The last resort, when even the summaries of the archive do not fit. */
+  void forgetOldestArchived(EventContext context) {
+    Summary oldest =
+        Collections.min(archive.summaries(), Comparator.comparingLong(Summary::newestMs));
+    context.delete(oldest.key());
+    countForgotten(context, oldest.key().partition(), oldest.count());
+  }
+
+  private void countForgotten(EventContext context, PartitionId partition, long records) {
+    var key = new FailedKey(group, partition, COUNT_PAGE);
+    context.write(new FailedPage(key, List.of(), forgotten(partition) + records));
   }
 
   /**
    * Forgets the oldest hundredth of the ranges, so that few failures pay for the sorting. Without
    * ranges, it deletes the counts.
    */
-  void forgetOldest(EventContext context) {
+  private void forgetOldest(EventContext context) {
     record Located(FailedKey key, FailedRange range) {}
     if (rangeCount == 0) {
       deleteIf(context, _ -> true);
@@ -145,8 +218,7 @@ public final class FailedRecords {
     for (Located one : oldest) {
       FailedPage page = page(one.key);
       save(context, page, page.ranges().stream().filter(kept -> !kept.equals(one.range)).toList());
-      FailedPage count = page(new FailedKey(group, one.key.partition(), COUNT_PAGE));
-      context.write(new FailedPage(count.key(), List.of(), count.forgotten() + one.range.length()));
+      countForgotten(context, one.key.partition(), one.range.length());
     }
   }
 
@@ -165,7 +237,7 @@ public final class FailedRecords {
     ranges.sort(Comparator.comparingLong(FailedRange::first));
     save(context, page, ranges);
     if (rangeCount > MAX_RANGES) {
-      forgetOldest(context);
+      shrink(context);
     }
   }
 

@@ -91,12 +91,11 @@ public final class Footprint {
   }
 
   static long of(GroupRecord.@Nullable FailedPage page) {
-    return page == null
-        ? 0
-        : COMMIT_BYTES
-            + of(page.key().group())
-            + ofOffsetKey(page.key().group())
-            + ofDeliveries(page.ranges().size());
+    return page == null ? 0 : ofFailedPage(page.key().group(), page.ranges().size());
+  }
+
+  static long ofFailedPage(String group, int ranges) {
+    return of(group) + ofPages(group, 1, ranges);
   }
 
   static long of(GroupRecord.@Nullable UsedTopic used) {

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 
 /**
  * All groups, and what is asked over all of them: by name and by deadline.
@@ -64,6 +65,9 @@ public final class GroupTable {
 
   /** The memory of all {@link FailedRecords}. It is not part of {@link #bytes}. */
   private long failedBytes;
+
+  /** The same for each {@link FailedArchive}. */
+  private long archiveBytes;
 
   /** Member ids made since the opening. */
   long idsMade;
@@ -119,6 +123,8 @@ public final class GroupTable {
           storedChanged(obtain(name).offsets.apply(key, record));
       case GroupRecord.ResetKey key -> storedChanged(obtain(name).offsets.apply(key, record));
       case GroupRecord.RedrivenKey key -> storedChanged(obtain(name).offsets.apply(key, record));
+      case GroupRecord.FailedKey key when key.isArchived() ->
+          archiveBytes += obtain(name).offsets.failed.archive.apply(key, record);
       case GroupRecord.FailedKey key ->
           failedBytes += obtain(name).offsets.failed.apply(key, record);
       case GroupRecord.UsedTopicKey key -> {
@@ -193,23 +199,39 @@ public final class GroupTable {
 
   /**
    * Failed records must not cause a refusal, so they get an eighth of the limit, and only if it is
-   * free. The group that has the most loses its oldest ones.
+   * free. The group that has the most archives its oldest ones. A small minimum keeps archived
+   * pages large, and their summaries get another eighth.
    */
   void trimFailedRecords(EventContext context) {
-    while (failedBytes > Math.clamp(limits.maxBytes() - bytes(), 0, limits.maxBytes() / 8)) {
-      groups.values().stream()
-          .map(group -> group.offsets.failed)
-          .max(Comparator.comparingLong(FailedRecords::bytes))
-          .orElseThrow()
-          .forgetOldest(context);
+    long eighth = limits.maxBytes() / 8;
+    long least = hasQueueFormat() ? eighth / 4 : 0;
+    ToLongFunction<FailedRecords> size =
+        hasQueueFormat() ? FailedRecords::rangeCount : FailedRecords::bytes;
+    while (failedBytes > Math.clamp(limits.maxBytes() - bytes() - archiveBytes, least, eighth)) {
+      FailedRecords largest = largestFailed(size);
+      if (size.applyAsLong(largest) == 0) {
+        break;
+      }
+      largest.shrink(context);
     }
+    while (archiveBytes > eighth) {
+      largestFailed(failed -> failed.archive.bytes()).forgetOldestArchived(context);
+    }
+  }
+
+  private FailedRecords largestFailed(ToLongFunction<FailedRecords> size) {
+    return groups.values().stream()
+        .map(group -> group.offsets.failed)
+        .max(Comparator.comparingLong(size))
+        .orElseThrow();
   }
 
   /** Histories are only diagnostics: they get an eighth of the limit, and only if it is free. */
   void trimHistories() {
     while (!histories.isEmpty()
         && historyBytes
-            > Math.min(limits.maxBytes() / 8, limits.maxBytes() - bytes - failedBytes)) {
+            > Math.min(
+                limits.maxBytes() / 8, limits.maxBytes() - bytes - failedBytes - archiveBytes)) {
       Map.Entry<History, Long> oldest = histories.pollFirstEntry();
       oldest.getKey().clear();
       historyBytes -= oldest.getValue();

@@ -97,7 +97,8 @@ public final class OffsetRules {
           context.tell(new GroupNews.Clamped(group.name, topic, partition, was.offset(), end));
         }
       }
-      group.offsets.failed.remove(context, partition, opened.ends().endOf(0), Long.MAX_VALUE);
+      group.offsets.failed.removeDeleted(
+          context, partition, opened.ends().endOf(0), Long.MAX_VALUE);
       CommittedOffset redriven = group.offsets.redriven().get(partition);
       if (redriven != null) {
         group.offsets.saveRedriven(context, partition, clamp.apply(redriven));

@@ -75,7 +75,7 @@ class SavedTopicStateTest {
     saved.apply(
         new GroupRecord.Group(new GroupRecord.GroupKey("jobs"), GroupRecord.Group.SHARE, 1, "", 0));
     saved.apply(new GroupRecord.Redriven(new GroupRecord.RedrivenKey("jobs", PARTITION), marks));
-    var failed = List.of(new FailedRange(1, 3, DeliveredRange.Failure.REJECTED, 7));
+    var failed = List.of(new FailedRange(1, 3, DeliveredRange.Failure.REJECTED, 7, 2));
     saved.apply(
         new GroupRecord.FailedPage(new GroupRecord.FailedKey("jobs", PARTITION, 1), failed, 0));
     var restored = new PartitionId(new UUID(3, 4), 0);

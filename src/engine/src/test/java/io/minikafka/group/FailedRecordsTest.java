@@ -31,8 +31,11 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The records that fail in a group without a dead-letter topic. */
 @NullMarked
@@ -56,8 +59,8 @@ class FailedRecordsTest {
     driver.restart();
     assertEquals(
         List.of(
-            new FailedRange(0, 1, Failure.REJECTED, 0),
-            new FailedRange(2, 3, Failure.EXHAUSTED, 0)),
+            new FailedRange(0, 1, Failure.REJECTED, 0, 1),
+            new FailedRange(2, 3, Failure.EXHAUSTED, 0, ShareDriver.LIMIT)),
         listed());
 
     redrive(0, 4);
@@ -65,7 +68,7 @@ class FailedRecordsTest {
     acknowledge(ack(0, Action.FINISH), ack(2, Action.FINISH));
     redrive(0, 4);
     assertEquals(List.of(), fetch());
-    assertEquals(List.of(), ShareProtocol.failedPages(driver.replay(), "g"));
+    assertEquals(List.of(), pages(driver.replay()));
   }
 
   @Test
@@ -98,11 +101,78 @@ class FailedRecordsTest {
     driver.append(100);
     fetch();
     LongStream.of(0, 2, 4, 3, 1).forEach(offset -> acknowledge(ack(offset, Action.REJECT)));
-    assertEquals(List.of(new FailedRange(0, 5, Failure.REJECTED, 0)), listed());
+    assertEquals(List.of(new FailedRange(0, 5, Failure.REJECTED, 0, 1)), listed());
   }
 
   @Test
-  void oldestAreForgottenAndCountedBeyondTheLimit() {
+  void laterFailureKeepsItsOwnTime() {
+    driver.append(2);
+    fetch();
+    acknowledge(ack(0, Action.REJECT));
+    driver.advance(1_000);
+    fetch();
+    acknowledge(ack(1, Action.REJECT));
+    assertEquals(List.of(0L, 1_000L), listed().stream().map(FailedRange::atMs).toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"7, EXHAUSTED", "8, EXPIRED"})
+  void lastLockThatEndsIsTheReasonSinceFormat8(int format, Failure reason) {
+    driver.format = format;
+    driver.append(1);
+    for (int attempt = 1; attempt < ShareDriver.LIMIT; attempt++) {
+      fetch();
+      acknowledge(ack(0, Action.RELEASE));
+    }
+    fetch();
+    driver.close(worker);
+    driver.restart();
+    assertEquals(List.of(new FailedRange(0, 1, reason, 0, ShareDriver.LIMIT)), listed());
+  }
+
+  @Test
+  void oldestAreArchivedBeyondTheLimitAndNeedTheirPageForARedrive() {
+    rejectEveryOther(FailedRecords.MAX_RANGES + 500);
+    driver.restart();
+    assertEquals(10_500, failures().count());
+    assertEquals(10_500 - FailedArchive.PAGE_RANGES, listed().size());
+
+    var first = Map.of(PARTITION, List.of(new OffsetRange(0, 1)));
+    assertInstanceOf(
+        GroupResult.Refused.class, driver.send(new ShareRequest.RedriveFailed(first)).resultNow());
+    var request = new ShareRequest.RedriveFailed(first, archivedPages());
+    assertInstanceOf(GroupResult.Done.class, driver.send(request).resultNow());
+    assertInstanceOf(GroupResult.Done.class, driver.send(request).resultNow());
+    assertEquals(10_499, failures().count());
+    assertEquals(List.of(new DeliveredRange(0, 1, 1)), fetch());
+
+    driver.heartbeat("a", -1);
+    driver.ask(ticket -> new GroupEvent.DeleteGroup(ticket, "g", false)).resultNow();
+    assertEquals(List.of(), driver.replay().list());
+  }
+
+  @Test
+  void summariesOfTheArchiveAreBoundedToo() {
+    driver = new ShareDriver(65_536);
+    driver.join("a");
+    rejectEveryOther(6_000);
+    assertEquals(6_000, failures().count() + failures().forgotten());
+    assertTrue(failures().archived().size() * Footprint.ofFailedPage("g", 1) <= 65_536 / 8);
+    assertTrue(pageBytes() <= 65_536 / 8);
+  }
+
+  private List<GroupRecord.FailedPage> archivedPages() {
+    return driver.log.stream()
+        .flatMap(record ->
+            record instanceof GroupRecord.FailedPage page && page.key().isArchived()
+                ? Stream.of(page)
+                : Stream.empty())
+        .toList();
+  }
+
+  @Test
+  void beforeFormat8OldestAreForgottenAndCountedBeyondTheLimit() {
+    driver.format = 7;
     rejectEveryOther(FailedRecords.MAX_RANGES);
     assertEquals(0, failures().forgotten());
     rejectEveryOther(500);
@@ -135,6 +205,7 @@ class FailedRecordsTest {
     long withoutFailures = groupsThatFit();
 
     driver = new ShareDriver(65_536);
+    driver.format = 7;
     driver.join("a");
     rejectEveryOther(1_000);
     assertEquals(1_000, listed().size() + failures().forgotten());
@@ -176,7 +247,7 @@ class FailedRecordsTest {
     driver.tell(new GroupEvent.Sweep(_ -> OptionalLong.of(5), UNKNOWN_ENDS));
     assertEquals(
         List.of(6L, 8L),
-        ShareProtocol.failedPages(driver.replay(), "g").stream()
+        pages(driver.replay()).stream()
             .flatMap(page -> page.ranges().stream())
             .map(FailedRange::first)
             .toList());
@@ -187,7 +258,7 @@ class FailedRecordsTest {
   void positionsAreDeletedWithTheirTopic() {
     rejectEveryOther(50);
     driver.tell(new GroupEvent.TopicsChanged(TopicsView.EMPTY));
-    assertEquals(List.of(), ShareProtocol.failedPages(driver.replay(), "g"));
+    assertEquals(List.of(), pages(driver.replay()));
   }
 
   @Test
@@ -199,13 +270,13 @@ class FailedRecordsTest {
   }
 
   @Test
-  void groupWithADeadLetterTopicStoresNoPositions() {
+  void recordWithADeadLetterStoresNoPositionOfItsOwn() {
     driver.configure(GroupConfigKey.DEAD_LETTER_TOPIC, "dlq.t");
     rejectEveryOther(50);
     driver
         .send(new ShareRequest.DeadLettersWritten(PARTITION, List.of(new OffsetRange(0, 100))))
         .resultNow();
-    assertEquals(List.of(), ShareProtocol.failedPages(driver.groups, "g"));
+    assertEquals(List.of(), pages(driver.groups));
   }
 
   /** Creates groups that have only configs, until one is refused. */
@@ -222,7 +293,7 @@ class FailedRecordsTest {
   }
 
   private long pageBytes() {
-    return ShareProtocol.failedPages(driver.groups, "g").stream().mapToLong(Footprint::of).sum();
+    return pages(driver.groups).stream().mapToLong(Footprint::of).sum();
   }
 
   /** Fails this many records with even offsets; a multiple of 50. */
@@ -265,10 +336,13 @@ class FailedRecordsTest {
   }
 
   private PartitionFailures failures() {
-    List<GroupRecord.FailedPage> pages = ShareProtocol.failedPages(driver.groups, "g");
-    return PartitionFailures.of(pages, Map.of(PARTITION, driver.stored())).stream()
+    return ShareProtocol.failed(driver.groups, "g", _ -> OptionalLong.empty()).stream()
         .findFirst()
-        .orElse(new PartitionFailures(PARTITION, List.of(), 0));
+        .orElse(new PartitionFailures(PARTITION, false, List.of(), List.of(), 0));
+  }
+
+  private static List<GroupRecord.FailedPage> pages(Groups groups) {
+    return groups.find("g", Group.class).orElseThrow().offsets.failed.pages();
   }
 
   private List<FailedRange> listed() {

@@ -65,11 +65,17 @@ class GroupRecordCodecTest {
   private static final GroupRecord FAILED =
       new GroupRecord.FailedPage(
           new GroupRecord.FailedKey("g", PARTITION, 2),
-          List.of(new FailedRange(5, 7, Failure.EXHAUSTED, 9)),
+          List.of(new FailedRange(5, 7, Failure.EXHAUSTED, 9, 0)),
           0);
 
   private static final GroupRecord FORGOTTEN =
       new GroupRecord.FailedPage(new GroupRecord.FailedKey("g", PARTITION, 0), List.of(), 6);
+
+  private static final GroupRecord ARCHIVED =
+      new GroupRecord.FailedPage(
+          new GroupRecord.FailedKey("g", PARTITION, GroupRecord.FailedKey.FIRST_ARCHIVED),
+          List.of(new FailedRange(5, 7, Failure.EXPIRED, 9, 3)),
+          0);
 
   private static final GroupRecord USED =
       new GroupRecord.UsedTopic(
@@ -89,6 +95,14 @@ class GroupRecordCodecTest {
     assertEquals(GroupRecordCodec.key(redriven), GroupRecordCodec.key(FAILED));
     assertEquals(GroupRecordCodec.value(redriven), GroupRecordCodec.value(FAILED));
     assertEquals("0600000000000000", value(FORGOTTEN, 8));
+  }
+
+  @Test
+  void archivedPageHasAKeyTypeOfItsOwn() {
+    ByteBuffer key = GroupRecordCodec.key(ARCHIVED);
+    assertEquals(24, key.get(0));
+    assertEquals(
+        ARCHIVED, GroupRecordCodec.read(GroupProtocols.ALL, key, GroupRecordCodec.value(ARCHIVED)));
   }
 
   @Test

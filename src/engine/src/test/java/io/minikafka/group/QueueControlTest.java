@@ -60,7 +60,8 @@ class QueueControlTest {
             "g",
             List.of(new QueueStatus.Topic("t", waiting, false)),
             OptionalLong.empty(),
-            OptionalLong.of(5)),
+            OptionalLong.of(5),
+            OptionalLong.empty()),
         status());
 
     driver.take(TOKEN);

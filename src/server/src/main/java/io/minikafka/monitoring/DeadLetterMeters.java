@@ -13,7 +13,7 @@ public record DeadLetterMeters(
     Meters meters = new Meters(registry);
     meters.counter(MeterNames.DEAD_LETTERS, () -> (double) written.getAsLong());
     meters.gauge(MeterNames.DEAD_LETTERS_BLOCKED, () -> (double) blocked.getAsLong());
-    for (Failure reason : EnumSet.complementOf(EnumSet.of(Failure.NONE))) {
+    for (Failure reason : EnumSet.complementOf(EnumSet.of(Failure.NONE, Failure.EXPIRED))) {
       meters.counter(
           MeterNames.SHARE_DROPPED, () -> (double) dropped.applyAsLong(reason), reason.label());
     }

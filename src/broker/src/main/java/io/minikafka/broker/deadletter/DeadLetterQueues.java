@@ -1,40 +1,32 @@
 package io.minikafka.broker.deadletter;
 
 import io.minikafka.Counted;
-import io.minikafka.PartitionId;
 import io.minikafka.Timers;
 import io.minikafka.audit.Audit;
 import io.minikafka.audit.AuditAction;
 import io.minikafka.broker.api.StopSignal;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.broker.groups.GroupInspection;
+import io.minikafka.broker.deadletter.DroppedRecords.Drop;
 import io.minikafka.caller.Caller;
 import io.minikafka.coordinator.Coordinator;
-import io.minikafka.group.Groups;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.config.GroupConfigKey;
-import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.record.DeliveredRange.Failure;
-import io.minikafka.group.record.GroupRecord;
 import io.minikafka.group.result.GroupNews;
-import io.minikafka.group.result.GroupPositions;
-import io.minikafka.group.share.PartitionFailures;
-import io.minikafka.group.share.ShareProtocol;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.acl.Access;
-import io.minikafka.security.acl.Operation;
 import io.minikafka.text.Printable;
 import io.minikafka.time.PeriodicTask;
 import io.minikafka.topic.Topic;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +44,8 @@ public final class DeadLetterQueues {
   private final Locator locator;
   private final Executor executor;
   private final InstantSource wallClock;
+  private final GroupState.Source states;
+  private final ArchiveReader archive;
   private final DeadLetterWriter writer;
   private final DroppedRecords dropped = new DroppedRecords();
 
@@ -59,7 +53,7 @@ public final class DeadLetterQueues {
    * @param topic empty if the group has no dead-letter topic
    * @param waiting the failed records whose letters are not written yet
    * @param problem why letters cannot be written
-   * @param dropped oldest first; only on the first page
+   * @param dropped oldest first. Those that cannot be sent back are only on the first page.
    * @param forgotten the failed records whose positions were forgotten; only on the first page
    */
   public record Listing(
@@ -67,8 +61,9 @@ public final class DeadLetterQueues {
       long waiting,
       Optional<String> problem,
       LetterPage page,
-      List<DroppedRecords.Drop> dropped,
-      long forgotten) {}
+      List<Drop> dropped,
+      long forgotten,
+      List<LetterRange> remaining) {}
 
   /**
    * @param ranges empty for the whole dead-letter topic, and all records that failed without one
@@ -76,29 +71,6 @@ public final class DeadLetterQueues {
    */
   public record RedriveRequest(
       String group, List<LetterRange> ranges, boolean appendMissing, boolean validateOnly) {}
-
-  /**
-   * The numbers of letters whose original returned, whose copy was appended, and that stay.
-   *
-   * @param scope for a validation, the ranges of this page and the remaining ones, with fixed ends
-   */
-  public record Redriven(
-      int originals,
-      int copies,
-      int missing,
-      List<LetterRange> remaining,
-      List<LetterRange> scope) {
-    public Redriven(int originals, int copies, int missing, List<LetterRange> remaining) {
-      this(originals, copies, missing, remaining, List.of());
-    }
-  }
-
-  /** {@code commits} is empty for a group that has not started. */
-  private record GroupState(
-      GroupConfig config,
-      Map<PartitionId, CommittedOffset> commits,
-      Map<PartitionId, CommittedOffset> redriven,
-      List<GroupRecord.FailedPage> failedPages) {}
 
   /**
    * @param executor may block, and is not the one that appends need
@@ -113,7 +85,13 @@ public final class DeadLetterQueues {
     this.locator = new Locator(destinations.topics());
     this.executor = executor;
     this.wallClock = wallClock;
-    this.writer = new DeadLetterWriter(coordinator, destinations, executor, wallClock);
+    this.states = new GroupState.Source(coordinator, locator, executor);
+    this.archive = new ArchiveReader(locator);
+    this.writer = new DeadLetterWriter(states, destinations, wallClock);
+  }
+
+  public FailedJobs failedJobs() {
+    return new FailedJobs(states, writer);
   }
 
   /** Starts writing dead letters. Call it before the first share fetch. */
@@ -126,11 +104,16 @@ public final class DeadLetterQueues {
       }
     });
     PeriodicTask polling = PeriodicTask.async(timers, POLL_MS, writer::poll);
+    PeriodicTask upkeep =
+        PeriodicTask.async(
+            timers, POLL_MS, new FailureUpkeep(states, writer, writer.indexer)::poll);
     stopping.whenStopping(() -> {
+      upkeep.stop();
       polling.stop();
       writer.stop();
     });
     polling.start();
+    upkeep.start();
   }
 
   public long written() {
@@ -192,58 +175,66 @@ public final class DeadLetterQueues {
   }
 
   CompletableFuture<Result<Listing>> list(Access access, String group, List<LetterRange> ranges) {
-    if (!ranges.stream().allMatch(LetterRange::isInDeadLetterTopic)) {
-      return Result.refusedFuture(Refusal.invalid("ranges", "only a redrive takes a topic"));
-    }
     return withState(
         access,
         group,
-        state -> {
-          String name = state.config.deadLetterTopic();
-          long waiting =
-              state.commits.values().stream()
-                  .mapToLong(commit -> commit.count(DeliveredRange::awaitsDeadLetter))
-                  .sum();
-          Optional<String> problem =
-              name.isEmpty()
-                  ? Optional.empty()
-                  : destinations
-                      .problem(state.config)
-                      .or(() -> writer.problem(group).filter(_ -> waiting > 0));
-          Result<LetterPage> read =
-              destinations
-                  .topics()
-                  .topic(name)
-                  .map(topic ->
-                      LetterPage.read(group, topic, ranges, state.redriven, PageUse.LISTING))
-                  .orElse(Result.done(LetterPage.EMPTY));
-          List<FailedPartition> failed =
-              ranges.isEmpty()
-                  ? failed(state).stream().filter(one -> access.seesTopic(one.topic())).toList()
-                  : List.of();
-          return CompletableFuture.completedFuture(
-              read.map(page ->
-                  new Listing(
-                      name,
-                      waiting,
-                      problem,
-                      page,
-                      ranges.isEmpty() ? drops(access, group, failed) : List.of(),
-                      failed.stream().mapToLong(FailedPartition::forgotten).sum())));
-        });
+        state -> CompletableFuture.completedFuture(list(access, group, ranges, state)));
   }
 
-  private List<FailedPartition> failed(GroupState state) {
-    return FailedPartition.locate(locator, PartitionFailures.of(state.failedPages, state.commits));
+  private Result<Listing> list(
+      Access access, String group, List<LetterRange> ranges, GroupState state) {
+    String name = state.config().deadLetterTopic();
+    long waiting =
+        state.commits().values().stream()
+            .mapToLong(commit -> commit.count(DeliveredRange::awaitsDeadLetter))
+            .sum();
+    Optional<String> problem =
+        name.isEmpty()
+            ? Optional.empty()
+            : destinations
+                .problem(state.config())
+                .or(() -> writer.problem(group).filter(_ -> waiting > 0));
+    List<LetterRange> ofLetters = ranges.stream().filter(LetterRange::isInDeadLetterTopic).toList();
+    Result<LetterPage> letters =
+        destinations
+            .topics()
+            .topic(name)
+            .filter(_ -> ranges.isEmpty() || !ofLetters.isEmpty())
+            .map(topic ->
+                LetterPage.read(group, topic, ofLetters, state.redriven(), PageUse.LISTING))
+            .orElse(Result.done(LetterPage.EMPTY));
+    List<FailedPartition> failed =
+        state.withoutLetters().stream().filter(one -> access.seesTopic(one.topic())).toList();
+    long forgotten =
+        ranges.isEmpty() ? failed.stream().mapToLong(one -> one.failures().forgotten()).sum() : 0;
+    List<Drop> deleted = ranges.isEmpty() ? dropped.deleted(group, access) : List.of();
+    return letters.flatMap(page ->
+        FailedPortion.read(archive, failed, ranges)
+            .map(portion ->
+                new Listing(
+                    name,
+                    waiting,
+                    problem,
+                    page,
+                    drops(group, portion, deleted),
+                    forgotten,
+                    Stream.concat(page.remaining().stream(), portion.remaining().stream())
+                        .toList())));
   }
 
-  private List<DroppedRecords.Drop> drops(
-      Access access, String group, List<FailedPartition> failed) {
-    return Stream.concat(
-            failed.stream().flatMap(one -> one.drops(group)),
-            dropped.deleted(group, access).stream())
-        .sorted(Comparator.comparing(DroppedRecords.Drop::at))
-        .toList();
+  private static List<Drop> drops(String group, FailedPortion portion, List<Drop> deleted) {
+    Stream<Drop> failed =
+        portion.parts().stream()
+            .map(part ->
+                new Drop(
+                    group,
+                    part.target().topic().name(),
+                    part.target().number(),
+                    part.range().first(),
+                    part.range().end(),
+                    part.range().reason(),
+                    Instant.ofEpochMilli(part.range().atMs())));
+    return Stream.concat(failed, deleted.stream()).sorted(Comparator.comparing(Drop::at)).toList();
   }
 
   /** Sends back the letters of one page, and the records that failed without a letter. */
@@ -267,7 +258,8 @@ public final class DeadLetterQueues {
             access,
             request.group,
             state ->
-                FailedRedrive.plan(access, failed(state), request.ranges)
+                FailedPortion.read(archive, state.withoutLetters(), request.ranges)
+                    .flatMap(portion -> FailedRedrive.plan(access, portion))
                     .compose(
                         failed -> redriveBoth(caller, access, request, state, failed, change))));
   }
@@ -294,33 +286,29 @@ public final class DeadLetterQueues {
       FailedRedrive failed,
       Redriven letters,
       Audit.Change change) {
-    var counts =
-        new Redriven(
-            Math.clamp(letters.originals + failed.records(), 0, Integer.MAX_VALUE),
-            letters.copies,
-            Math.clamp(letters.missing + failed.missing(), 0, Integer.MAX_VALUE),
-            letters.remaining,
-            request.validateOnly
-                ? Stream.concat(letters.scope.stream(), failed.spans().stream()).toList()
-                : List.of());
     return request.validateOnly
-        ? CompletableFuture.completedFuture(Result.done(counts))
+        ? CompletableFuture.completedFuture(Result.done(letters.plus(failed.preview())))
         : failed
-            .run(coordinator, caller, request.group, change)
-            .thenApply(result -> result.map(_ -> counts));
+            .run(
+                coordinator,
+                caller,
+                request.group,
+                letters.originals() + letters.copies() > 0,
+                change)
+            .thenApply(result -> result.map(letters::plus));
   }
 
   private CompletableFuture<Result<Redriven>> redriveLetters(
       Caller caller, Access access, RedriveRequest request, GroupState state, Audit.Change change) {
-    String name = state.config.deadLetterTopic();
+    String name = state.config().deadLetterTopic();
     List<LetterRange> ranges =
         request.ranges.stream().filter(LetterRange::isInDeadLetterTopic).toList();
     Result<Topic> located = locator.topic(name);
     // A dead-letter topic that is not created yet must not hold up the records that failed earlier.
     boolean hasNoLetters =
-        name.isEmpty() || (located instanceof Result.Refused<?> && !state.failedPages.isEmpty());
+        name.isEmpty() || (located instanceof Result.Refused<?> && !state.failed().isEmpty());
     if (ranges.isEmpty() && (!request.ranges.isEmpty() || hasNoLetters)) {
-      return CompletableFuture.completedFuture(Result.done(new Redriven(0, 0, 0, List.of())));
+      return CompletableFuture.completedFuture(Result.done(Redriven.NONE));
     }
     if (name.isEmpty()) {
       return Result.refusedFuture(
@@ -331,16 +319,18 @@ public final class DeadLetterQueues {
         new RedrivePlan(
             locator,
             access,
-            state.commits.keySet(),
+            state.commits().keySet(),
             letter -> request.appendMissing && isTrusted(letter));
     return located.compose(topic ->
-        LetterPage.read(request.group, topic, ranges, state.redriven, PageUse.redrive(signingKey()))
-            .compose(page -> redrive(caller, request, topic, page, plan, change)));
+        LetterPage.read(
+                request.group, topic, ranges, state.redriven(), PageUse.redrive(signingKey()))
+            .compose(page -> redrive(caller, request, state, topic, page, plan, change)));
   }
 
   private CompletableFuture<Result<Redriven>> redrive(
       Caller caller,
       RedriveRequest request,
+      GroupState state,
       Topic topic,
       LetterPage page,
       RedrivePlan plan,
@@ -355,8 +345,10 @@ public final class DeadLetterQueues {
             plan.copies.size(),
             plan.missing.size() - plan.copies.size(),
             page.remaining(),
-            Stream.concat(page.scanned().stream(), page.remaining().stream()).toList());
-    if (request.validateOnly || counts.originals + counts.copies == 0) {
+            request.validateOnly
+                ? Stream.concat(page.scanned().stream(), page.remaining().stream()).toList()
+                : List.of());
+    if (request.validateOnly || counts.originals() + counts.copies() == 0) {
       return CompletableFuture.completedFuture(Result.done(counts));
     }
     LetterRange scanned = page.scanned().orElseThrow();
@@ -366,15 +358,21 @@ public final class DeadLetterQueues {
         Printable.of(
             "sending %s in offsets %d to %d of %s back to group '%s', by %s at %s"
                 .formatted(
-                    Counted.of(counts.originals + counts.copies, "dead letter"),
+                    Counted.of(counts.originals() + counts.copies(), "dead letter"),
                     scanned.from(),
                     scanned.to() - 1,
                     letters.text(),
                     Echo.of(request.group),
                     caller.principal(),
                     caller.host())));
-    return new Redrive(coordinator, executor, request.group, letters, wallClock.millis())
-        .run(plan, scanned)
+    var redrive = new Redrive(coordinator, executor, request.group, letters, wallClock.millis());
+    return archive
+        .read(
+            state.failuresOf(letters.partition().id()).stream()
+                .flatMap(one -> one.archived().stream())
+                .filter(one -> one.summary().overlaps(scanned.from(), scanned.to()))
+                .toList())
+        .compose(pages -> redrive.run(plan, scanned, List.copyOf(pages.values())))
         .thenApply(result ->
             result.map(_ -> {
               change.applied(event ->
@@ -383,8 +381,8 @@ public final class DeadLetterQueues {
                       .detail("partition", scanned.partition())
                       .detail("firstOffset", scanned.from())
                       .detail("lastOffset", scanned.to() - 1)
-                      .detail("originals", counts.originals)
-                      .detail("copies", counts.copies));
+                      .detail("originals", counts.originals())
+                      .detail("copies", counts.copies()));
               return counts;
             }));
   }
@@ -402,48 +400,12 @@ public final class DeadLetterQueues {
   public CompletableFuture<Boolean> mayList(Access access, String group) {
     return coordinator
         .query(groups -> groups.config(group))
-        .thenApply(config -> checkRead(access, config).isEmpty());
-  }
-
-  private static Optional<Refusal> checkRead(Access access, GroupConfig config) {
-    String topic = config.deadLetterTopic();
-    return topic.isEmpty()
-        ? Optional.empty()
-        : access.checkResolvedTopic(Operation.READ, topic, "the group's dead-letter topic");
+        .thenApply(config -> GroupState.checkRead(access, config).isEmpty());
   }
 
   /** Continues on the executor, if the caller may read the group's dead-letter topic. */
   private <T> CompletableFuture<Result<T>> withState(
       Access access, String group, Function<GroupState, CompletableFuture<Result<T>>> then) {
-    return coordinator
-        .query(groups -> state(groups, group))
-        .thenComposeAsync(
-            found ->
-                found.compose(state -> {
-                  Optional<Refusal> denied = checkRead(access, state.config);
-                  return denied.isPresent()
-                      ? Result.<T>refusedFuture(denied.get())
-                      : then.apply(state);
-                }),
-            executor)
-        .exceptionally(GroupInspection::refused);
-  }
-
-  /**
-   * A group that has only its configs is accepted, so that they can be checked before it starts.
-   */
-  private static Result<GroupState> state(Groups groups, String group) {
-    GroupConfig config = groups.config(group);
-    Optional<GroupPositions> positions =
-        groups.positions(group).filter(found -> found.summary().isShareGroup());
-    return positions.isEmpty() && config.deadLetterTopic().isEmpty()
-        ? Result.refused(
-            BrokerError.UNKNOWN_GROUP, "there is no share group '%s'".formatted(Echo.of(group)))
-        : Result.done(
-            new GroupState(
-                config,
-                positions.map(GroupPositions::commits).orElse(Map.of()),
-                ShareProtocol.redriven(groups, group),
-                ShareProtocol.failedPages(groups, group)));
+    return states.with(group, state -> state.checkRead(access).compose(then));
   }
 }

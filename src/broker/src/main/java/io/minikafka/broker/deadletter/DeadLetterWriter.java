@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>The coordinator stores that a record has failed, and stops delivering it.
  *   <li>The letter is appended and fsynced.
- *   <li>The coordinator finishes the record.
+ *   <li>The coordinator finishes the record, and stores the letter's position.
  * </ol>
  *
  * <p>A crash or a failover before step 3 repeats step 2, so a letter can be duplicated but not
@@ -61,6 +61,8 @@ final class DeadLetterWriter {
   private final Executor executor;
   private final InstantSource wallClock;
   private final NonBlockingReader reader = new NonBlockingReader();
+  private final GroupState.Source states;
+  final LetterIndexer indexer;
   private final AtomicBoolean passIsQueued = new AtomicBoolean();
   private final AtomicLong written = new AtomicLong();
 
@@ -79,13 +81,12 @@ final class DeadLetterWriter {
   private record Blocked(long records, String problem) {}
 
   DeadLetterWriter(
-      Coordinator coordinator,
-      DeadLetterTopics destinations,
-      Executor executor,
-      InstantSource wallClock) {
-    this.coordinator = coordinator;
+      GroupState.Source states, DeadLetterTopics destinations, InstantSource wallClock) {
+    this.states = states;
+    this.coordinator = states.coordinator();
     this.destinations = destinations;
-    this.executor = executor;
+    this.executor = states.executor();
+    this.indexer = new LetterIndexer(reader, wallClock);
     this.wallClock = wallClock;
   }
 
@@ -227,9 +228,10 @@ final class DeadLetterWriter {
       Failures failures, Target source, Topic topic, String signingKey) {
     var letters = new LetterBuilder(failures, source, wallClock.millis(), signingKey);
     Partition partition = topic.partitions().get(source.number() % topic.partitions().size());
-    return RecordAppender.forBroker(new Target(topic, partition))
+    var to = new Target(topic, partition);
+    return RecordAppender.forBroker(to)
         .appendOffHeap(Durability.FLUSHED, executor, out -> fill(letters, out))
-        .thenCompose(results -> finish(failures, letters, results));
+        .thenCompose(results -> finish(failures, to, letters, results));
   }
 
   /** A record in the bucket is left to a later pass, which the end of its download starts. */
@@ -247,7 +249,7 @@ final class DeadLetterWriter {
   }
 
   private CompletableFuture<Result<GroupResult>> finish(
-      Failures failures, LetterBuilder letters, List<AppendedRecord> results) {
+      Failures failures, Target to, LetterBuilder letters, List<AppendedRecord> results) {
     List<OffsetRange> durable = new ArrayList<>();
     Optional<String> problem = letters.problem();
     for (int i = 0; i < results.size(); i++) {
@@ -265,6 +267,14 @@ final class DeadLetterWriter {
     var request = new ShareRequest.DeadLettersWritten(failures.partition(), durable);
     unconfirmed = ticket -> new GroupEvent.Kafka(ticket, failures.group(), request);
     wake();
-    return confirm();
+    return states
+        .with(
+            failures.group(),
+            state -> {
+              var add = indexer.search(failures.group(), state, to, Optional.of(request)).request();
+              unconfirmed = ticket -> new GroupEvent.Kafka(ticket, failures.group(), add);
+              return CompletableFuture.completedFuture(Result.done(true));
+            })
+        .thenCompose(_ -> confirm());
   }
 }

@@ -31,7 +31,9 @@ public final class DroppedRecords {
 
   synchronized void add(GroupNews.Dropped dropped, Instant at) {
     for (DeliveredRange range : dropped.ranges()) {
-      counts.merge(range.failure(), range.length(), Long::sum);
+      // Alerts on the published label "exhausted" must still fire for expired locks.
+      Failure label = range.failure() == Failure.EXPIRED ? Failure.EXHAUSTED : range.failure();
+      counts.merge(label, range.length(), Long::sum);
       if (range.failure() == Failure.DELETED) {
         deleted.add(
             new Drop(

@@ -1,6 +1,8 @@
 package io.minikafka.broker.deadletter;
 
 import io.minikafka.broker.records.scan.RawRecord;
+import io.minikafka.group.record.DeliveredRange;
+import io.minikafka.group.record.FailedRange;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -34,6 +36,13 @@ public record Letter(
         checksumOf(record),
         RecordId.of(record),
         use.signingKey().filter(key -> LetterSignature.isValid(key, record)).isPresent());
+  }
+
+  /** Its own position. Anyone who may write to the topic can set the timestamp and the count. */
+  FailedRange range(long nowMs) {
+    int attempts = Math.clamp(origin.deliveries(), 0, DeliveredRange.FINISHED - 1);
+    long atMs = Math.max(0, Math.min(timestamp, nowMs));
+    return new FailedRange(offset, offset + 1, origin.failure(), atMs, attempts);
   }
 
   public boolean hasCopy() {

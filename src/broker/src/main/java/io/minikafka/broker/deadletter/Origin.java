@@ -32,9 +32,18 @@ public record Origin(
     return switch (failure) {
       case REJECTED -> "Offset rejected by client.";
       case EXHAUSTED -> "Offset delivery count exceeded the threshold.";
+      case EXPIRED -> "Offset delivery count exceeded the threshold. Its last lock expired.";
       case DELETED -> "Offset deleted before its next delivery.";
       case NONE -> throw new IllegalArgumentException("the record has not failed");
     };
+  }
+
+  /** NONE for a message that this broker does not write. */
+  Failure failure() {
+    return Stream.of(Failure.values())
+        .filter(one -> one != Failure.NONE && messageOf(one).equals(message))
+        .findAny()
+        .orElse(Failure.NONE);
   }
 
   /** Empty unless the record is a dead letter of this group. */

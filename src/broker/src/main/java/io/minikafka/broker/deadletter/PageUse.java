@@ -10,6 +10,7 @@ import java.util.Optional;
  */
 record PageUse(int maxLetters, boolean previews, Optional<String> signingKey) {
   static final PageUse LISTING = new PageUse(100, true, Optional.empty());
+  static final PageUse INDEX = new PageUse(2_000, false, Optional.empty());
 
   /** Its pages are large, because each reads the batches of its originals again. */
   static PageUse redrive(Optional<String> signingKey) {

@@ -7,6 +7,7 @@ import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.group.GroupEvent;
+import io.minikafka.group.record.GroupRecord.FailedPage;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.share.OffsetRange;
 import io.minikafka.group.share.ShareRequest;
@@ -31,11 +32,13 @@ record Redrive(
   private static final int MAX_BYTES = 512 << 10;
 
   /** The originals return atomically. A crash between copies and their mark can repeat them. */
-  CompletableFuture<Result<GroupResult>> run(RedrivePlan plan, LetterRange scanned) {
+  CompletableFuture<Result<GroupResult>> run(
+      RedrivePlan plan, LetterRange scanned, List<FailedPage> archived) {
     Map<PartitionId, Deque<RedrivePlan.Copy>> byPartition = new LinkedHashMap<>();
     plan.copies.forEach(copy ->
         byPartition.computeIfAbsent(copy.to().partition().id(), _ -> new ArrayDeque<>()).add(copy));
-    var steps = mark(plan.done(letters.partition().snapshot().start(), scanned), plan.originals);
+    var steps =
+        mark(plan.done(letters.partition().snapshot().start(), scanned), plan.originals, archived);
     for (Deque<RedrivePlan.Copy> copies : byPartition.values()) {
       steps = steps.thenCompose(result -> result.compose(_ -> append(copies)));
     }
@@ -76,7 +79,7 @@ record Redrive(
         done.add(new OffsetRange(offset, offset + 1));
       }
     }
-    return mark(done, Map.of());
+    return mark(done, Map.of(), List.of());
   }
 
   private Refusal error(RedrivePlan.Copy copy, Refusal why) {
@@ -122,8 +125,10 @@ record Redrive(
   }
 
   private CompletableFuture<Result<GroupResult>> mark(
-      List<OffsetRange> done, Map<PartitionId, List<OffsetRange>> records) {
-    var request = new ShareRequest.Redrive(letters.partition().id(), done, records);
+      List<OffsetRange> done,
+      Map<PartitionId, List<OffsetRange>> records,
+      List<FailedPage> archived) {
+    var request = new ShareRequest.Redrive(letters.partition().id(), done, records, archived);
     return coordinator.ask(ticket -> new GroupEvent.Kafka(ticket, group, request));
   }
 }

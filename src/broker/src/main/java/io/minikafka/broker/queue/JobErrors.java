@@ -38,8 +38,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 
 /**
@@ -187,8 +189,18 @@ public final class JobErrors {
     return done;
   }
 
-  private synchronized CompletableFuture<?> written() {
-    return lastWrite.copy();
+  private synchronized CompletableFuture<?> lastWrite() {
+    return lastWrite;
+  }
+
+  private void awaitWrites() {
+    try {
+      lastWrite().get(1, TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException _) {
+      // The texts that are written already are better than none.
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /**
@@ -197,7 +209,7 @@ public final class JobErrors {
    * that the user may read the group and the topics.
    */
   public Map<Position, Text> lookUp(String group, Collection<Position> positions) {
-    written().completeOnTimeout(null, 1, TimeUnit.SECONDS).join();
+    awaitWrites();
     Map<ByteBuffer, Position> wanted = new HashMap<>();
     positions.forEach(
         at -> wanted.put(ByteBuffer.wrap(new Key(group, at.partition, at.offset).encode()), at));

@@ -34,9 +34,9 @@ import java.util.UUID;
  * marks a purged range.
  */
 final class DeliveriesCodec {
-  /** By stored code. */
+  /** By stored code. The last needs format 8. */
   private static final List<Failure> FAILURES =
-      List.of(Failure.NONE, Failure.REJECTED, Failure.EXHAUSTED, Failure.DELETED);
+      List.of(Failure.NONE, Failure.REJECTED, Failure.EXHAUSTED, Failure.DELETED, Failure.EXPIRED);
 
   private record Wait(int index, int failure, long releasedAtMs) {}
 

@@ -25,6 +25,9 @@ import java.util.List;
  * u32 partition  bit 30 set, bits 16 to 29 the page, bits 0 to 15 the partition
  * value          u64 forgotten, optional deliveries whose release time is the time of the failure
  * </pre>
+ *
+ * <p>A count of 255 means that the attempts are unknown. An archived page has the same value under
+ * a key type of its own, and needs format 8.
  */
 final class FailedPageCodec {
   private static final int PAGE_FLAG = 1 << 30;
@@ -60,17 +63,20 @@ final class FailedPageCodec {
   static FailedPage read(FailedKey key, ByteBuffer in) {
     long forgotten = U64.read(in);
     check(forgotten, forgotten >= 0, "forgotten");
-    List<DeliveredRange> stored = in.hasRemaining() ? DeliveriesCodec.read(0, in) : List.of();
+    List<DeliveredRange> stored =
+        in.hasRemaining() || key.isArchived() ? DeliveriesCodec.read(0, in) : List.of();
     return new FailedPage(
         key, stored.stream().map(FailedPageCodec::fromStored).toList(), forgotten);
   }
 
   private static DeliveredRange toStored(FailedRange range) {
-    return new DeliveredRange(
-        range.first(), range.end(), DeliveredRange.FINISHED, range.reason(), range.atMs());
+    int count = range.attempts() == 0 ? DeliveredRange.FINISHED : range.attempts();
+    return new DeliveredRange(range.first(), range.end(), count, range.reason(), range.atMs());
   }
 
   private static FailedRange fromStored(DeliveredRange range) {
-    return new FailedRange(range.first(), range.end(), range.failure(), range.releasedAtMs());
+    int attempts = range.count() == DeliveredRange.FINISHED ? 0 : range.count();
+    return new FailedRange(
+        range.first(), range.end(), range.failure(), range.releasedAtMs(), attempts);
   }
 }

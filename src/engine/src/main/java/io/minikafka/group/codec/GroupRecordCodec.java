@@ -51,6 +51,7 @@ import java.util.Optional;
  *  21 redriven str group, id topic, u32 partition; also failed records, see FailedPageCodec
  *  22 page     str group, id topic, u32 partition, u32 page
  *  23 used topic  id topic
+ *  24 archived failures  str group, id topic, u32 partition, u32 page; see FailedPageCodec
  * value  of
  *   1 commit   i64 offset, u32 epoch, i64 commitTime, str metadata, optional u32 leaderEpoch
  *              or, in a share group, i32 -1 and deliveries
@@ -90,6 +91,7 @@ public final class GroupRecordCodec {
   private static final int REDRIVEN = 21;
   private static final int DELIVERY_PAGE = 22;
   private static final int USED_TOPIC = 23;
+  private static final int ARCHIVED_FAILURES = 24;
 
   public static final Codec<PartitionId> PARTITION =
       Messages.of(
@@ -108,6 +110,13 @@ public final class GroupRecordCodec {
           DeliveryPageKey::new,
           field("commit", COMMIT_KEY, DeliveryPageKey::commit),
           field("page", U32, DeliveryPageKey::page));
+
+  private static final Codec<GroupRecord.FailedKey> ARCHIVED_KEY =
+      Messages.of(
+          GroupRecord.FailedKey::new,
+          field("group", STR, GroupRecord.FailedKey::group),
+          field("partition", PARTITION, GroupRecord.FailedKey::partition),
+          field("page", U32, GroupRecord.FailedKey::page));
 
   private static final Codec<GroupKey> GROUP_KEY =
       Messages.of(GroupKey::new, field("group", STR, GroupKey::group));
@@ -180,6 +189,8 @@ public final class GroupRecordCodec {
         STR.write(key.group(), begin(out, REDRIVEN));
         PARTITION.write(key.partition(), out);
       }
+      case GroupRecord.FailedKey key when key.isArchived() ->
+          ARCHIVED_KEY.write(key, begin(out, ARCHIVED_FAILURES));
       case GroupRecord.FailedKey key -> {
         STR.write(key.group(), begin(out, REDRIVEN));
         PARTITION.write(FailedPageCodec.storedPartition(key), out);
@@ -288,6 +299,10 @@ public final class GroupRecordCodec {
       case DELIVERY_PAGE -> {
         DeliveryPageKey key = DELIVERY_PAGE_KEY.readAll(in);
         yield check(key, key.page() > 0, "page");
+      }
+      case ARCHIVED_FAILURES -> {
+        GroupRecord.FailedKey key = ARCHIVED_KEY.readAll(in);
+        yield check(key, key.isArchived(), "page");
       }
       case GROUP -> GROUP_KEY.readAll(in);
       case CONFIG -> new GroupRecord.ConfigKey(STR.readAll(in));

@@ -34,7 +34,9 @@ public record DeliveredRange(
     /** It reached the delivery limit. */
     EXHAUSTED,
     /** The log start passed it. */
-    DELETED;
+    DELETED,
+    /** Like EXHAUSTED, but its last worker never settled it. */
+    EXPIRED;
 
     /** For metrics and listings. */
     public String label() {

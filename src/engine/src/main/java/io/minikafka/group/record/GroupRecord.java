@@ -146,8 +146,14 @@ public sealed interface GroupRecord {
   /** The offsets that hold no dead letter left to send back are finished in {@code value}. */
   record Redriven(RedrivenKey key, CommittedOffset value) implements GroupRecord {}
 
-  /** Key type 21 too; see {@code FailedPageCodec}. */
-  record FailedKey(String group, PartitionId partition, int page) implements Key {}
+  /** Key type 21 too, see {@code FailedPageCodec}; or 24 for a page of {@code FailedArchive}. */
+  record FailedKey(String group, PartitionId partition, int page) implements Key {
+    public static final int FIRST_ARCHIVED = 1 << 14;
+
+    public boolean isArchived() {
+      return page >= FIRST_ARCHIVED;
+    }
+  }
 
   /** A part of a share group's {@code FailedRecords}, which describes the fields. */
   record FailedPage(FailedKey key, List<FailedRange> ranges, long forgotten)

@@ -6,6 +6,7 @@ import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.record.DeliveredRange.Claim;
+import io.minikafka.group.record.DeliveredRange.Failure;
 import io.minikafka.group.share.RecordLocks.Lock;
 import io.minikafka.group.share.RecordLocks.LockedRange;
 import io.minikafka.group.share.ShareRequest.Adjustment;
@@ -221,12 +222,20 @@ final class DeliveryRules {
   }
 
   void release(Predicate<Lock> which) {
+    Failure atLimit = context.table.hasQueueFormat() ? Failure.EXPIRED : Failure.EXHAUSTED;
     for (PartitionId id : group.locks.partitions()) {
       long releasedTo = 0;
       for (LockedRange range : group.locks.matching(id, which)) {
         if (range.end() > releasedTo) {
           var offsets = new OffsetRange(range.first(), range.end());
-          releasedTo = change(id, offsets, partition -> partition.release(which));
+          releasedTo =
+              change(
+                  id,
+                  offsets,
+                  partition -> {
+                    partition.release(which);
+                    partition.applyFailures(atLimit);
+                  });
         }
       }
     }

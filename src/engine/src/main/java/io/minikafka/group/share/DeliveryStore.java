@@ -192,7 +192,8 @@ final class DeliveryStore {
         failed.add(
             context,
             id,
-            new FailedRange(range.first(), range.end(), range.failure(), context.wallMs));
+            new FailedRange(
+                range.first(), range.end(), range.failure(), context.wallMs, range.count()));
       }
     }
   }

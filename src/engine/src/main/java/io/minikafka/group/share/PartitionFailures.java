@@ -1,20 +1,21 @@
 package io.minikafka.group.share;
 
 import io.minikafka.PartitionId;
+import io.minikafka.group.FailedArchive.Summary;
 import io.minikafka.group.FailedRecords;
 import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.record.FailedRange;
 import io.minikafka.group.record.GroupRecord.FailedPage;
+import io.minikafka.group.record.ResetOffset;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.function.ToLongFunction;
 
 /**
  * What a group can send back in one partition of its {@link FailedRecords}. Immutable.
@@ -22,43 +23,104 @@ import java.util.stream.Collectors;
  * <p>This leaves out the records that an offset reset has queued again. Their positions stay stored
  * until they are delivered, so that undoing the reset brings them back.
  *
- * @param ranges ascending
+ * @param areLetters whether the partition belongs to the group's dead-letter topic
+ * @param ranges those in memory, ascending
  * @param forgotten how many older records were forgotten for lack of space
  */
-public record PartitionFailures(PartitionId partition, List<FailedRange> ranges, long forgotten) {
-  /** The partitions in which the group has both pages and a committed offset. */
-  public static List<PartitionFailures> of(
-      List<FailedPage> pages, Map<PartitionId, CommittedOffset> commits) {
-    List<PartitionFailures> all = new ArrayList<>();
-    pages.stream()
-        .collect(
-            Collectors.groupingBy(
-                page -> page.key().partition(), LinkedHashMap::new, Collectors.toList()))
-        .forEach((partition, own) -> {
-          CommittedOffset commit = commits.get(partition);
-          if (commit != null) {
-            all.add(of(partition, own, commit));
-          }
-        });
-    return all;
+public record PartitionFailures(
+    PartitionId partition,
+    boolean areLetters,
+    List<FailedRange> ranges,
+    List<Archived> archived,
+    long forgotten) {
+  /**
+   * An archived page, of which only the offsets from {@code from} to before {@code to} still count.
+   *
+   * @param isResetPending whether the group has yet to finish the offsets that a reset has queued
+   *     again, which begin at {@code to}
+   */
+  public record Archived(Summary summary, long from, long to, boolean isResetPending) {
+    /** An upper bound while the page is outdated. */
+    long count() {
+      long span = Math.min(summary.end(), to) - Math.max(summary.first(), from);
+      return Math.clamp(span, 0, summary.count());
+    }
+
+    public boolean isOutdated() {
+      return from > summary.first() || to < summary.end();
+    }
+
+    public List<FailedRange> rangesOf(FailedPage page) {
+      return FailedRange.within(page.ranges(), from, to);
+    }
   }
 
-  private static PartitionFailures of(
-      PartitionId partition, List<FailedPage> pages, CommittedOffset commit) {
+  /** The partitions that the group reads or writes its dead letters to, if they have failures. */
+  static List<PartitionFailures> of(ShareGroup group, ToLongFunction<PartitionId> logStarts) {
+    return group.offsets.failed.partitions().stream()
+        .flatMap(id -> of(group, id, logStarts.applyAsLong(id)).stream())
+        .toList();
+  }
+
+  private static Optional<PartitionFailures> of(ShareGroup group, PartitionId id, long logStart) {
+    Optional<CommittedOffset> commit = group.offsets.get(id);
+    if (commit.isEmpty() && !group.topicOf(id).equals(group.config().deadLetterTopic())) {
+      return Optional.empty();
+    }
+    CommittedOffset marks = commit.isEmpty() ? group.offsets.redriven().get(id) : null;
+    long start = marks == null ? logStart : Math.max(logStart, marks.offset());
+    FailedRecords failed = group.offsets.failed;
+    List<FailedRange> ranges = FailedRange.within(failed.ranges(id), start, Long.MAX_VALUE);
+    ResetOffset reset = group.offsets.resets().get(id);
+    List<Archived> archived = new ArrayList<>();
+    for (Summary page : failed.archive.summariesOf(id)) {
+      boolean isReset =
+          reset != null && page.newestMs() < reset.resetAtMs() && reset.offset() < page.end();
+      boolean isPending = isReset && commit.filter(now -> now.offset() < page.end()).isPresent();
+      archived.add(
+          new Archived(
+              page, start, reset != null && isReset ? reset.offset() : Long.MAX_VALUE, isPending));
+    }
+    return Optional.of(
+        new PartitionFailures(
+            id,
+            commit.isEmpty(),
+            commit.map(now -> finished(ranges, now)).orElse(ranges),
+            List.copyOf(archived),
+            failed.forgotten(id)));
+  }
+
+  private static List<FailedRange> finished(List<FailedRange> ranges, CommittedOffset commit) {
     NavigableMap<Long, Long> finishedEnds = new TreeMap<>(Map.of(0L, commit.offset()));
     commit.deliveries().stream()
         .filter(range -> range.count() == DeliveredRange.FINISHED)
         .forEach(range -> finishedEnds.put(range.first(), range.end()));
-    List<FailedRange> ranges = new ArrayList<>();
-    for (FailedPage page : pages) {
-      for (FailedRange range : page.ranges()) {
-        finishedEnds
-            .subMap(Objects.requireNonNull(finishedEnds.floorKey(range.first())), range.end())
-            .forEach((first, end) -> range.within(first, end).ifPresent(ranges::add));
-      }
+    List<FailedRange> finished = new ArrayList<>();
+    for (FailedRange range : ranges) {
+      finishedEnds
+          .subMap(Objects.requireNonNull(finishedEnds.floorKey(range.first())), range.end())
+          .forEach((first, end) -> range.within(first, end).ifPresent(finished::add));
     }
-    ranges.sort(Comparator.comparingLong(FailedRange::first));
-    return new PartitionFailures(
-        partition, List.copyOf(ranges), pages.stream().mapToLong(FailedPage::forgotten).sum());
+    return List.copyOf(finished);
+  }
+
+  public long count() {
+    return FailedRange.count(ranges) + archived.stream().mapToLong(Archived::count).sum();
+  }
+
+  /** The time of the latest failure; 0 if there is none. */
+  public long newestMs() {
+    return archived.stream()
+        .filter(page -> page.count() > 0)
+        .mapToLong(page -> page.summary.newestMs())
+        .reduce(FailedRange.newestMs(ranges), Math::max);
+  }
+
+  /** From the first failed offset to the last. */
+  public OffsetRange span() {
+    List<OffsetRange> all = new ArrayList<>();
+    ranges.forEach(range -> all.add(new OffsetRange(range.first(), range.end())));
+    archived.forEach(page -> all.add(new OffsetRange(page.summary.first(), page.summary.end())));
+    return OffsetRange.spanning(all);
   }
 }

@@ -2,21 +2,34 @@ package io.minikafka.group.share;
 
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /**
  * What a share group is doing. Immutable. Times are on the wall clock.
  *
- * @param topics those in which it has offsets, sorted by name
+ * @param topics those in which it has offsets, sorted by name. A group with several counts its dead
+ *     letters under the dead-letter topic.
  * @param idleSinceMs when its last member left, or it was created; empty while it has members
+ * @param lastFailureMs when the newest of its failed jobs failed, unless that awaits its letter
  */
 public record QueueStatus(
-    String group, List<Topic> topics, OptionalLong pausedAtMs, OptionalLong idleSinceMs) {
+    String group,
+    List<Topic> topics,
+    OptionalLong pausedAtMs,
+    OptionalLong idleSinceMs,
+    OptionalLong lastFailureMs) {
   /**
    * @param counts without the waiting and retrying jobs of offline partitions
    * @param hasWorkers whether a job is running, or a member subscribes to the topic. HTTP workers
    *     are a member during a request or a lock, and for one session timeout after it.
    */
   public record Topic(String name, JobCounts counts, boolean hasWorkers) {}
+
+  /** Keeps only the matching topics. */
+  public QueueStatus only(Predicate<String> topic) {
+    List<Topic> kept = topics.stream().filter(one -> topic.test(one.name)).toList();
+    return new QueueStatus(group, kept, pausedAtMs, idleSinceMs, lastFailureMs);
+  }
 
   public JobCounts total() {
     return topics.stream().map(Topic::counts).reduce(JobCounts.NONE, JobCounts::plus);

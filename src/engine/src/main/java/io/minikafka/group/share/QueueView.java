@@ -5,7 +5,6 @@ import io.minikafka.TopicPartition;
 import io.minikafka.group.PagedCommit.Window;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.record.DeliveredRange.Failure;
-import io.minikafka.group.record.FailedRange;
 import io.minikafka.group.share.JobState.Failed;
 import io.minikafka.group.share.JobState.Finished;
 import io.minikafka.group.share.JobState.Queued;
@@ -69,16 +68,15 @@ public final class QueueView {
     for (PartitionId id : group.offsets.partitions()) {
       counts.merge(group.topicOf(id), count(id, Long.MAX_VALUE), JobCounts::plus);
     }
-    group
-        .offsets
-        .failed
-        .pages()
-        .forEach(page -> {
-          long failed = page.ranges().stream().mapToLong(FailedRange::length).sum();
-          counts.computeIfPresent(
-              group.topicOf(page.key().partition()),
-              (_, sum) -> sum.plus(new JobCounts(0, 0, 0, failed, false)));
-        });
+    List<PartitionFailures> failures = PartitionFailures.of(group, id -> log(id).start());
+    // The position of a dead letter does not tell from which of several topics it came.
+    Optional<String> onlyTopic = counts.keySet().stream().filter(_ -> counts.size() == 1).findAny();
+    for (PartitionFailures failed : failures) {
+      String topic = onlyTopic.orElse(group.topicOf(failed.partition()));
+      if (failed.count() > 0) {
+        counts.merge(topic, new JobCounts(0, 0, 0, failed.count(), false), JobCounts::plus);
+      }
+    }
     List<QueueStatus.Topic> topics = new ArrayList<>();
     counts.forEach((topic, sum) ->
         topics.add(new QueueStatus.Topic(topic, sum, sum.running() > 0 || hasSubscriber(topic))));
@@ -86,7 +84,8 @@ public final class QueueView {
         group.name,
         List.copyOf(topics),
         config.pausedAtMs(),
-        group.isInUse() ? OptionalLong.empty() : OptionalLong.of(group.saved.emptySinceMs()));
+        group.isInUse() ? OptionalLong.empty() : OptionalLong.of(group.saved.emptySinceMs()),
+        failures.stream().mapToLong(PartitionFailures::newestMs).filter(at -> at > 0).max());
   }
 
   private boolean hasSubscriber(String topic) {

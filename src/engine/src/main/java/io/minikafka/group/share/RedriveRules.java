@@ -3,11 +3,17 @@ package io.minikafka.group.share;
 import io.minikafka.PartitionId;
 import io.minikafka.group.Checks;
 import io.minikafka.group.EventContext;
+import io.minikafka.group.FailedArchive.Summary;
+import io.minikafka.group.FailedRecords;
 import io.minikafka.group.Footprint;
 import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.record.DeliveredRange;
+import io.minikafka.group.record.FailedRange;
+import io.minikafka.group.record.GroupRecord.FailedPage;
+import io.minikafka.group.record.GroupRecord.Tombstone;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.BrokerError;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,22 +23,25 @@ import java.util.Set;
  * Sends dead letters back to their group. It makes the original records available to this group
  * again, so no other group sees a duplicate. The same append marks the letters as sent back, so a
  * repeated redrive does not send them twice. A record that failed without a dead-letter topic has
- * no letter to mark; its position is removed instead.
+ * no letter to mark. In both cases, the position is removed from the group's failed records.
  */
 final class RedriveRules {
   /** Limits the ranges of marked letters too, because every change rewrites all of them. */
   private static final int MAX_RANGES = FairShare.MAX_WAITING_RANGES;
 
-  private static final GroupResult MOVED =
+  static final GroupResult MOVED =
       new GroupResult.Refused(
-          BrokerError.STATE_MOVED, "a topic or an offset of the group was deleted; try again");
+          BrokerError.STATE_MOVED,
+          "the group's topics, offsets or failed records have changed; try again");
 
   private final EventContext context;
   private final ShareGroup group;
+  private final FailedRecords failed;
 
   RedriveRules(EventContext context, ShareGroup group) {
     this.context = context;
     this.group = group;
+    this.failed = group.offsets.failed;
   }
 
   GroupResult on(ShareRequest.Redrive request) {
@@ -40,12 +49,13 @@ final class RedriveRules {
         || !hasOffsets(request.records().keySet())) {
       return MOVED;
     }
-    CommittedOffset marks = marks(request);
+    CommittedOffset marks = marks(request.letters(), request.done());
     Optional<GroupResult.Refused> refused = checkLimits(request, marks);
     if (refused.isPresent()) {
       return refused.get();
     }
     group.offsets.saveRedriven(context, request.letters(), marks);
+    remove(request.letters(), request.done(), request.archived());
     var delivery = new DeliveryRules(context, group);
     request
         .records()
@@ -59,7 +69,8 @@ final class RedriveRules {
   }
 
   GroupResult on(ShareRequest.RedriveFailed request) {
-    if (!hasOffsets(request.records().keySet())) {
+    if (!hasOffsets(request.records().keySet())
+        || !hasAllPages(request.records(), request.archived())) {
       return MOVED;
     }
     Optional<GroupResult.Refused> refused = checkLimits(request.records(), 0);
@@ -73,18 +84,76 @@ final class RedriveRules {
             delivery.change(
                 id,
                 OffsetRange.spanning(ranges),
-                partition -> reopenFailed(id, ranges, partition)));
+                partition ->
+                    remove(id, ranges, request.archived())
+                        .forEach(range -> partition.reopen(range.first(), range.end()))));
     return new GroupResult.Done();
   }
 
-  private void reopenFailed(PartitionId id, List<OffsetRange> ranges, SharePartition partition) {
-    for (OffsetRange range : ranges) {
-      group
-          .offsets
-          .failed
-          .remove(context, id, range.first(), range.end())
-          .forEach(failed -> partition.reopen(failed.first(), failed.end()));
+  GroupResult on(FailureRequest.AddLetters request) {
+    if (context.table.topics.hasPartition(request.partition())) {
+      request.letters().forEach(range -> failed.add(context, request.partition(), range));
     }
+    request
+        .written()
+        .ifPresent(done ->
+            new DeliveryRules(context, group).finishFailed(done.partition(), done.ranges()));
+    return new GroupResult.Done();
+  }
+
+  GroupResult on(FailureRequest.Dismiss request) {
+    if (!request.offsets().keySet().stream().allMatch(context.table.topics::hasPartition)
+        || !hasAllPages(request.offsets(), request.archived())) {
+      return MOVED;
+    }
+    request
+        .offsets()
+        .forEach((id, offsets) -> {
+          remove(id, offsets, request.archived());
+          if (group.offsets.head(id).isEmpty()) {
+            var done = new OffsetRange(0, offsets.getLast().end());
+            group.offsets.saveRedriven(context, id, marks(id, List.of(done)));
+          }
+        });
+    return new GroupResult.Done();
+  }
+
+  GroupResult on(FailureRequest.Merge request) {
+    if (!request.archived().stream().allMatch(failed.archive::isCurrent)) {
+      return MOVED;
+    }
+    request.archived().forEach(page -> context.delete(page.key()));
+    failed.archive.add(context, request.partition(), request.kept());
+    return new GroupResult.Done();
+  }
+
+  /** False if a page was archived or changed after the broker read the archive. */
+  private boolean hasAllPages(Map<PartitionId, List<OffsetRange>> offsets, List<FailedPage> given) {
+    List<Summary> known = given.stream().map(Summary::of).toList();
+    return offsets.entrySet().stream()
+        .flatMap(own ->
+            failed.archive.summariesOf(own.getKey()).stream()
+                .filter(page ->
+                    own.getValue().stream().anyMatch(one -> page.overlaps(one.first(), one.end()))))
+        .allMatch(known::contains);
+  }
+
+  /**
+   * Removes the offsets from memory and from the given pages, and returns those that had failed.
+   */
+  private List<FailedRange> remove(
+      PartitionId id, List<OffsetRange> offsets, List<FailedPage> archived) {
+    List<FailedRange> removed = new ArrayList<>();
+    for (FailedPage page : archived) {
+      if (page.key().partition().equals(id) && failed.archive.isCurrent(page)) {
+        List<FailedRange> kept = OffsetRange.subtract(page.ranges(), offsets, removed::add);
+        context.write(
+            kept.isEmpty() ? new Tombstone(page.key()) : new FailedPage(page.key(), kept, 0));
+      }
+    }
+    offsets.forEach(
+        range -> removed.addAll(failed.remove(context, id, range.first(), range.end())));
+    return removed;
   }
 
   private boolean hasOffsets(Set<PartitionId> partitions) {
@@ -95,11 +164,11 @@ final class RedriveRules {
    * The group's state of the dead-letter partition after this request. Offsets that have nothing
    * left to send back are marked as finished.
    */
-  private CommittedOffset marks(ShareRequest.Redrive request) {
+  private CommittedOffset marks(PartitionId letters, List<OffsetRange> finished) {
     CommittedOffset before =
-        group.offsets.redriven().getOrDefault(request.letters(), new CommittedOffset(0, 0, 0, ""));
+        group.offsets.redriven().getOrDefault(letters, new CommittedOffset(0, 0, 0, ""));
     return before.filledWith(
-        request.done().stream()
+        finished.stream()
             .map(done -> new DeliveredRange(done.first(), done.end(), DeliveredRange.FINISHED))
             .toList());
   }

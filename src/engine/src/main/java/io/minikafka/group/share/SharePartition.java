@@ -185,9 +185,13 @@ final class SharePartition {
    * no dead letter.
    */
   void applyFailures() {
+    applyFailures(Failure.EXHAUSTED);
+  }
+
+  void applyFailures(Failure atLimit) {
     for (Run run : runs()) {
       boolean isExhausted = run.state instanceof Queued && run.state.attempts() >= deliveryLimit;
-      JobState state = isExhausted ? run.state.fail(Failure.EXHAUSTED) : run.state;
+      JobState state = isExhausted ? run.state.fail(atLimit) : run.state;
       if (isExhausted) {
         exhausted.add(new OffsetRange(run.first, run.end));
         update(run.first, run.end, _ -> state);

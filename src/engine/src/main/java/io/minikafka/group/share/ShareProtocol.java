@@ -2,6 +2,7 @@ package io.minikafka.group.share;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.Group;
+import io.minikafka.group.GroupEvent.LogStarts;
 import io.minikafka.group.GroupProtocol;
 import io.minikafka.group.GroupTable;
 import io.minikafka.group.Groups;
@@ -82,12 +83,27 @@ public enum ShareProtocol implements GroupProtocol {
         .orElse(Map.of());
   }
 
-  /** The pages of the group's {@link io.minikafka.group.FailedRecords}. */
-  public static List<GroupRecord.FailedPage> failedPages(Groups groups, String group) {
+  /** The group's failed jobs, except those that wait for their dead letters. */
+  public static List<PartitionFailures> failed(Groups groups, String group, LogStarts starts) {
     return groups
         .find(group, ShareGroup.class)
-        .map(found -> found.offsets.failed.pages())
+        .map(found -> PartitionFailures.of(found, id -> starts.start(id).orElse(0)))
         .orElse(List.of());
+  }
+
+  /** A group that has a dead-letter topic, or archived failures. */
+  public record Upkeep(String group, String deadLetterTopic, boolean hasArchive) {}
+
+  public static List<Upkeep> upkeep(Groups groups) {
+    return groups
+        .findAll(ShareGroup.class)
+        .map(group ->
+            new Upkeep(
+                group.name,
+                group.config().deadLetterTopic(),
+                !group.offsets.failed.archive.isEmpty()))
+        .filter(one -> one.hasArchive || !one.deadLetterTopic.isEmpty())
+        .toList();
   }
 
   @Override

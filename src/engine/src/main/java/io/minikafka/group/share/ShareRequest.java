@@ -4,6 +4,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.group.EventContext;
 import io.minikafka.group.GroupEvent.Effect;
 import io.minikafka.group.KafkaRequest;
+import io.minikafka.group.record.GroupRecord.FailedPage;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.BrokerError;
 import java.util.ArrayList;
@@ -118,16 +119,32 @@ public sealed interface ShareRequest extends KafkaRequest {
    * @param done the offsets in {@code letters} that have nothing left to send back after this
    *     request
    * @param records the offsets of the original records, which the group receives again
+   * @param archived the pages with positions of these letters
    */
   record Redrive(
-      PartitionId letters, List<OffsetRange> done, Map<PartitionId, List<OffsetRange>> records)
-      implements ShareRequest {}
+      PartitionId letters,
+      List<OffsetRange> done,
+      Map<PartitionId, List<OffsetRange>> records,
+      List<FailedPage> archived)
+      implements ShareRequest {
+    public Redrive(
+        PartitionId letters, List<OffsetRange> done, Map<PartitionId, List<OffsetRange>> records) {
+      this(letters, done, records, List.of());
+    }
+  }
 
   /**
    * Sends back records that failed without a dead-letter topic. Offsets that are not among the
    * group's {@link io.minikafka.group.FailedRecords} are left as they are.
+   *
+   * @param archived the pages that overlap the records
    */
-  record RedriveFailed(Map<PartitionId, List<OffsetRange>> records) implements ShareRequest {}
+  record RedriveFailed(Map<PartitionId, List<OffsetRange>> records, List<FailedPage> archived)
+      implements ShareRequest {
+    public RedriveFailed(Map<PartitionId, List<OffsetRange>> records) {
+      this(records, List.of());
+    }
+  }
 
   /** Reports that new records have become visible in these partitions. */
   record Appended(List<PartitionId> partitions) implements ShareRequest {}

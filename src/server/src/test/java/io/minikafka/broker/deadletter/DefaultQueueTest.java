@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.deadletter.DeadLetterQueues.Listing;
 import io.minikafka.broker.deadletter.DeadLetterQueues.RedriveRequest;
-import io.minikafka.broker.deadletter.DeadLetterQueues.Redriven;
 import io.minikafka.broker.groups.GroupReport;
 import io.minikafka.caller.Caller;
 import io.minikafka.disk.LocalDisk;
@@ -149,7 +148,7 @@ class DefaultQueueTest {
   void manySeparateFailuresReturnInOneRequest() throws Exception {
     produce(IntStream.range(0, 500).mapToObj(i -> i % 2 + "job").toArray(String[]::new));
     work(500, job -> job.startsWith("0") ? REJECT : ACCEPT);
-    assertEquals(new Redriven(250, 0, 0, List.of()), redrive());
+    assertEquals(new Redriven(250, 0, 0, List.of(), List.of()), redrive());
     assertEquals(List.of("0job#1"), work(250, _ -> ACCEPT).stream().distinct().toList());
   }
 
@@ -184,7 +183,7 @@ class DefaultQueueTest {
         value(queues().redrive(Caller.BROKER, request(true))));
     broker.moveClock(120_000);
     await(() -> value(queues().redrive(Caller.BROKER, request(true))).missing() == 1);
-    assertEquals(new Redriven(1, 0, 1, List.of()), redrive());
+    assertEquals(new Redriven(1, 0, 1, List.of(), List.of()), redrive());
     assertEquals(List.of("new#1"), work(1, _ -> ACCEPT));
   }
 

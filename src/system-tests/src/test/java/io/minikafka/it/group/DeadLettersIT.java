@@ -41,7 +41,9 @@ public class DeadLettersIT {
     try (var rig = start()) {
       reject(rig, 2);
       assertTrue(
-          rig.broker().output().contains("group 'g' dropped offsets of jobs/0: 0 to 1 (rejected)"));
+          rig.broker()
+              .output()
+              .contains("group 'g' keeps failed offsets of jobs/0: 0 to 1 (rejected)"));
       assertTrue(
           rig.broker()
               .body("/q/metrics")

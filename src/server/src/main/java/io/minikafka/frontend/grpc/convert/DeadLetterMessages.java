@@ -11,6 +11,7 @@ import io.minikafka.broker.deadletter.DeadLetterQueues;
 import io.minikafka.broker.deadletter.DroppedRecords;
 import io.minikafka.broker.deadletter.Letter;
 import io.minikafka.broker.deadletter.LetterRange;
+import io.minikafka.broker.deadletter.Redriven;
 import java.time.Instant;
 import java.util.List;
 
@@ -33,7 +34,7 @@ public final class DeadLetterMessages {
     return GroupServiceListDeadLettersResponse.newBuilder()
         .setTopic(listing.topic())
         .addAllLetters(listing.page().letters().stream().map(DeadLetterMessages::letter).toList())
-        .addAllRemaining(messages(listing.page().remaining()))
+        .addAllRemaining(messages(listing.remaining()))
         .setWaitingRecords(listing.waiting())
         .setBlockedReason(listing.problem().orElse(""))
         .addAllDropped(listing.dropped().stream().map(DeadLetterMessages::dropped).toList())
@@ -41,8 +42,7 @@ public final class DeadLetterMessages {
         .build();
   }
 
-  public static GroupServiceRedriveDeadLettersResponse redriven(
-      DeadLetterQueues.Redriven redriven) {
+  public static GroupServiceRedriveDeadLettersResponse redriven(Redriven redriven) {
     return GroupServiceRedriveDeadLettersResponse.newBuilder()
         .setRedrivenCount(redriven.originals())
         .setAppendedCount(redriven.copies())
