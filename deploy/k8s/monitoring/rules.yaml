@@ -101,7 +101,12 @@ spec:
             runbook: docs/recover/alerts.md#minikafkagroupsunavailable
         - alert: MinikafkaConsumerLag
           # The summary, because a group can lose its other series, which would restart the wait.
-          expr: minikafka_group_summary_lag_seconds > 300
+          # A queue is not behind while no job waits, and has its own alerts for a pause and for missing workers.
+          expr: >-
+            minikafka_group_summary_lag_seconds > 300
+            unless ignoring (state) minikafka_queue_jobs{state="waiting"} == 0
+            unless minikafka_queue_paused_seconds
+            unless minikafka_queue_unattended_seconds > 300
           for: 10m
           labels:
             severity: warning
@@ -117,12 +122,34 @@ spec:
           annotations:
             summary: Records were deleted before a group read them.
             runbook: docs/recover/alerts.md#minikafkaunreadrecordsdeleted
-        - alert: MinikafkaQueueRecordsDropped
-          expr: increase(minikafka_share_dropped_records_total[15m]) > 0
+        - alert: MinikafkaQueueJobsFailed
+          expr: minikafka_queue_failure_age_seconds < 900
           labels:
             severity: warning
           annotations:
-            summary: A share group dropped records without a dead letter.
+            summary: Jobs of a queue have failed in the last 15 minutes.
+            runbook: docs/recover/alerts.md#minikafkaqueuejobsfailed
+        - alert: MinikafkaQueueWithoutWorker
+          expr: minikafka_queue_unattended_seconds > 300
+          for: 3m
+          labels:
+            severity: warning
+          annotations:
+            summary: Jobs have waited more than five minutes, and their queue has no worker.
+            runbook: docs/recover/alerts.md#minikafkaqueuewithoutworker
+        - alert: MinikafkaQueuePaused
+          expr: minikafka_queue_paused_seconds > 3600
+          labels:
+            severity: warning
+          annotations:
+            summary: A queue has been paused for more than an hour.
+            runbook: docs/recover/alerts.md#minikafkaqueuepaused
+        - alert: MinikafkaQueueRecordsDropped
+          expr: increase(minikafka_share_dropped_records_total{reason="deleted"}[15m]) > 0
+          labels:
+            severity: warning
+          annotations:
+            summary: Jobs were deleted before a queue finished them.
             runbook: docs/recover/alerts.md#minikafkaqueuerecordsdropped
         - alert: MinikafkaDeadLettersBlocked
           expr: minikafka_share_blocked_records > 0

@@ -111,6 +111,13 @@ tests:
       - {series: 'minikafka_group_summary_lag_seconds{group="g",instance="healthy"}', values: 20x60}
       - {series: 'minikafka_group_summary_lag_seconds{group="g",instance="broken"}', values: 0+60x60}
       - {series: 'minikafka_group_summary_lag_seconds{group="only-summary",instance="broken"}', values: 0+60x60}
+      - {series: 'minikafka_queue_jobs{group="g",state="waiting",instance="broken"}', values: 7x60}
+      - {series: 'minikafka_queue_jobs{group="g",state="failed",instance="broken"}', values: 0x60}
+      - {series: 'minikafka_queue_unattended_seconds{group="g",instance="broken"}', values: 0x60}
+      - {series: 'minikafka_group_summary_lag_seconds{group="long-job",instance="healthy"}', values: 0+60x60}
+      - {series: 'minikafka_queue_jobs{group="long-job",state="waiting",instance="healthy"}', values: 0x60}
+      - {series: 'minikafka_group_summary_lag_seconds{group="paused",instance="healthy"}', values: 0+60x60}
+      - {series: 'minikafka_queue_paused_seconds{group="paused",instance="healthy"}', values: 0+60x60}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="MinikafkaConsumerLag",alertstate="firing"})
         eval_time: 1h
@@ -129,8 +136,33 @@ tests:
         exp_samples: [{labels: '{instance="broken"}', value: 3}]
   - interval: 1m
     input_series:
-      - {series: 'minikafka_share_dropped_records_total{reason="exhausted",instance="healthy"}', values: 4x60}
-      - {series: 'minikafka_share_dropped_records_total{reason="exhausted",instance="broken"}', values: 0x54 1x5}
+      - {series: 'minikafka_queue_failure_age_seconds{group="q",instance="healthy"}', values: 0+60x60}
+      - {series: 'minikafka_queue_failure_age_seconds{group="q",instance="broken"}', values: _x55 0+60x5}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaQueueJobsFailed",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_queue_unattended_seconds{group="q",instance="healthy"}', values: 0x58 900x1}
+      - {series: 'minikafka_queue_unattended_seconds{group="q",instance="broken"}', values: 0x50 60+60x9}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaQueueWithoutWorker",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_queue_paused_seconds{group="q",instance="healthy"}', values: _x10 0+60x50}
+      - {series: 'minikafka_queue_paused_seconds{group="q",instance="broken"}', values: 60+60x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaQueuePaused",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_share_dropped_records_total{reason="deleted",instance="healthy"}', values: 4x60}
+      - {series: 'minikafka_share_dropped_records_total{reason="exhausted",instance="healthy"}', values: 0x54 1x5}
+      - {series: 'minikafka_share_dropped_records_total{reason="deleted",instance="broken"}', values: 0x54 1x5}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="MinikafkaQueueRecordsDropped",alertstate="firing"})
         eval_time: 1h

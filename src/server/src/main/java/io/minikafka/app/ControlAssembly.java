@@ -239,7 +239,7 @@ final class ControlAssembly {
             dependencies.clock(),
             threads.worker(),
             budget.adminPartBytes(),
-            budget.bytes(MemoryBudget.Share.LAG_HISTORY) - budget.lagSummaryBytes());
+            budget.bytes(MemoryBudget.Share.LAG_HISTORY) - 2 * budget.lagSummaryBytes());
     var transactions =
         new TransactionGauges(dependencies.registry(), coordinator, dependencies.clock());
     var groups =

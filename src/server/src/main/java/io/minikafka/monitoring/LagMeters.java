@@ -2,6 +2,8 @@ package io.minikafka.monitoring;
 
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.micrometer.prometheus.PrometheusMeterRegistry;
 import io.minikafka.TopicPartition;
 import io.minikafka.broker.groups.GroupLag;
 import io.minikafka.broker.groups.LagSeries;
@@ -31,6 +33,7 @@ final class LagMeters {
   private final InstantSource clock;
   private final long offsetsRetentionMs;
   private final LagSummaries summaries;
+  private final QueueSummaries queues;
   private volatile int unmeasured;
   private volatile int unmeasuredGroups;
 
@@ -62,7 +65,8 @@ final class LagMeters {
 
   /**
    * @param max the limit on partitions with their own series, and also on groups
-   * @param summaryBytes the heap for the summaries, which the other limit affects only if it is 0
+   * @param summaryBytes the heap for the summaries of lag, and again for those of queues. The other
+   *     limit affects them only if it is 0.
    */
   LagMeters(
       MeterRegistry registry,
@@ -80,7 +84,18 @@ final class LagMeters {
     meters.gauge(MeterNames.GROUP_LAG_UNMEASURED, () -> unmeasured);
     meters.gauge(MeterNames.GROUPS_UNMEASURED, () -> unmeasuredGroups);
     summaries = new LagSummaries(max == 0 ? 0 : summaryBytes, marginMs);
-    summaries.exportTo(registry);
+    queues = new QueueSummaries(max == 0 ? 0 : summaryBytes, marginMs);
+    exportSummaries(registry);
+  }
+
+  @SuppressWarnings("deprecation") // Quarkus uses this registry.
+  private void exportSummaries(MeterRegistry registry) {
+    if (registry instanceof CompositeMeterRegistry composite) {
+      composite.getRegistries().forEach(this::exportSummaries);
+    } else if (registry instanceof PrometheusMeterRegistry prometheus) {
+      prometheus.getPrometheusRegistry().register(summaries);
+      prometheus.getPrometheusRegistry().register(queues);
+    }
   }
 
   synchronized void begin() {
@@ -101,7 +116,9 @@ final class LagMeters {
     }
     // Kafka would have deleted such a group, so its missing series are not worth an alert.
     boolean abandoned = lag.lastUsedMs() < clock.millis() - offsetsRetentionMs;
-    if (!summaries.add(lag) && !abandoned) {
+    boolean hasLag = summaries.add(lag);
+    boolean hasCounts = queues.add(lag, clock.millis());
+    if (!(hasLag && hasCounts) && !abandoned) {
       groupsLeftOut++;
     }
     for (PartitionLag partition : lag.partitions()) {
@@ -142,6 +159,7 @@ final class LagMeters {
   synchronized void end() {
     List.of(partitions, groups, shareGroups).forEach(LagSeries::endSample);
     summaries.endSample();
+    queues.endSample();
     unmeasured = leftOut;
     unmeasuredGroups = groupsLeftOut;
   }
@@ -150,6 +168,7 @@ final class LagMeters {
   synchronized void forget() {
     List.of(partitions, groups, shareGroups).forEach(LagSeries::clear);
     summaries.clear();
+    queues.clear();
     unmeasured = 0;
     unmeasuredGroups = 0;
   }

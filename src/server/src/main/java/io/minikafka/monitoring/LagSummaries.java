@@ -1,8 +1,5 @@
 package io.minikafka.monitoring;
 
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
-import io.micrometer.prometheus.PrometheusMeterRegistry;
 import io.minikafka.broker.groups.GroupLag;
 import io.minikafka.broker.groups.LagSeries;
 import io.minikafka.broker.groups.PartitionLag;
@@ -28,15 +25,6 @@ final class LagSummaries extends Collector {
 
   LagSummaries(long limitBytes, long marginMs) {
     byGroup = new LagSeries<>(limitBytes / GROUP_BYTES, marginMs, _ -> {});
-  }
-
-  @SuppressWarnings("deprecation") // Quarkus uses this registry.
-  void exportTo(MeterRegistry registry) {
-    if (registry instanceof CompositeMeterRegistry composite) {
-      composite.getRegistries().forEach(this::exportTo);
-    } else if (registry instanceof PrometheusMeterRegistry prometheus) {
-      prometheus.getPrometheusRegistry().register(this);
-    }
   }
 
   static boolean isMeasured(PartitionLag partition) {

@@ -93,8 +93,23 @@ class LagSummariesTest {
   }
 
   @Test
+  void aQueueHasItsCountsAndTimesUntilItIsGone() {
+    LagMeters meters = meters(1, QueueSummaries.QUEUE_BYTES);
+    sample(meters, SomeLag.shareGroup("q", 2), SomeLag.shareGroup("beyond-the-limit", 0));
+    assertEquals(
+        Map.of("waiting", 7.0, "running", 2.0, "retrying", 3.0, "failed", 4.0),
+        scrape("minikafka_queue_jobs", "state"));
+    assertEquals(Map.of("q", NOW_MS / 1e3 - 1), scrape("minikafka_queue_paused_seconds"));
+    assertEquals(Map.of("q", NOW_MS / 1e3 - 4), scrape("minikafka_queue_failure_age_seconds"));
+    assertEquals(Map.of("q", 0.0), scrape("minikafka_queue_unattended_seconds"));
+    assertEquals(1, unmeasured());
+    sample(meters);
+    assertFalse(registry.scrape().contains("minikafka_queue_"));
+  }
+
+  @Test
   void aLimitOfZeroKeepsGroupNamesOutOfTheMetrics() {
-    sample(meters(0, 1 << 20), SomeLag.of("secret", "t", 1));
+    sample(meters(0, 1 << 20), SomeLag.of("secret", "t", 1), SomeLag.shareGroup("secret-queue", 1));
     assertFalse(registry.scrape().contains("secret"));
   }
 
@@ -114,8 +129,12 @@ class LagSummariesTest {
   }
 
   private Map<String, Double> scrape(String name) {
+    return scrape(name, "group");
+  }
+
+  private Map<String, Double> scrape(String name, String label) {
     return Stream.ofNullable(PrometheusText.parse(registry.scrape()).get(name))
         .flatMap(family -> family.samples().stream())
-        .collect(Collectors.toMap(one -> one.labels().get("group"), PrometheusText.Sample::value));
+        .collect(Collectors.toMap(one -> one.labels().get(label), PrometheusText.Sample::value));
   }
 }

@@ -5,6 +5,8 @@ import io.minikafka.broker.groups.GroupLag;
 import io.minikafka.broker.groups.PartitionLag;
 import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.result.GroupSummary;
+import io.minikafka.group.share.JobCounts;
+import io.minikafka.group.share.QueueStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -37,15 +39,33 @@ final class SomeLag {
             lag.partitions().size(),
             GroupSummary.Kind.NATIVE,
             "");
-    return new GroupLag(summary, lastUsedMs, 0, 0, 0, OptionalLong.empty(), 0, lag.partitions());
+    return new GroupLag(
+        summary, lastUsedMs, 0, 0, 0, OptionalLong.empty(), 0, lag.partitions(), Optional.empty());
   }
 
+  /** It was paused at the time of 1 s, and its newest job failed at 4 s. */
   static GroupLag shareGroup(String group, long inFlight) {
     var summary =
         new GroupSummary(
             group, GroupSummary.State.STABLE, 1, "simple", 1, 0, GroupSummary.Kind.SHARE, "share");
+    var topic = new QueueStatus.Topic("t", new JobCounts(7, inFlight, 3, 4, false), false);
+    var queue =
+        new QueueStatus(
+            group,
+            List.of(topic),
+            OptionalLong.of(1_000),
+            OptionalLong.empty(),
+            OptionalLong.of(4_000));
     return new GroupLag(
-        summary, Long.MAX_VALUE, 0, 0, 0, OptionalLong.empty(), inFlight, List.of());
+        summary,
+        Long.MAX_VALUE,
+        0,
+        0,
+        0,
+        OptionalLong.empty(),
+        inFlight,
+        List.of(),
+        Optional.of(queue));
   }
 
   static GroupLag group(String group, int uncommitted, List<PartitionLag> partitions) {
@@ -65,7 +85,8 @@ final class SomeLag {
         uncommitted,
         OptionalLong.empty(),
         0,
-        partitions);
+        partitions,
+        Optional.empty());
   }
 
   static PartitionLag partition(TopicPartition name, OptionalLong records, OptionalLong ms) {

@@ -15,7 +15,10 @@ import io.minikafka.coordinator.Coordinator;
 import io.minikafka.group.GroupChoice;
 import io.minikafka.group.result.GroupDescription;
 import io.minikafka.group.result.GroupDescription.MemberView;
+import io.minikafka.group.result.GroupSummary;
 import io.minikafka.group.result.GroupsPart;
+import io.minikafka.group.share.QueueStatus;
+import io.minikafka.group.share.QueueView;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
 import io.minikafka.result.Futures;
@@ -38,6 +41,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -148,7 +152,7 @@ public final class GroupInspection {
   }
 
   private CompletableFuture<Result<GroupReport>> report(GroupDescription group) {
-    return lags.of(List.of(group))
+    return lagOf(List.of(group))
         .thenApply(lag ->
             Result.done(
                 new GroupReport(
@@ -156,6 +160,32 @@ public final class GroupInspection {
                     group.members().stream().map(this::member).toList(),
                     group.rebalances(),
                     history.of(group.summary().group()))));
+  }
+
+  /** Adds the counts of the share groups, which takes another query only if there is one. */
+  private CompletableFuture<List<GroupLag>> lagOf(List<GroupDescription> groups) {
+    List<String> names =
+        groups.stream()
+            .map(GroupDescription::summary)
+            .filter(GroupSummary::isShareGroup)
+            .map(GroupSummary::group)
+            .toList();
+    if (names.isEmpty()) {
+      return lags.of(groups);
+    }
+    return coordinator
+        .queryQueues(queues ->
+            names.stream()
+                .flatMap(name -> queues.find(name).stream())
+                .map(QueueView::status)
+                .collect(Collectors.toMap(QueueStatus::group, status -> status)))
+        .thenCombine(
+            lags.of(groups),
+            (byName, all) ->
+                all.stream()
+                    .map(lag ->
+                        lag.withQueue(Optional.ofNullable(byName.get(lag.summary().group()))))
+                    .toList());
   }
 
   private MemberDescription member(MemberView view) {
@@ -269,7 +299,7 @@ public final class GroupInspection {
     return coordinator
         .describe(choice)
         .thenCompose((GroupsPart part) ->
-            lags.of(part.groups())
+            lagOf(part.groups())
                 .thenApply(all -> all.stream().map(lag -> lag.visibleTo(access)).toList())
                 .thenApply(lag -> Result.done(new GroupPage(lag, part.more() ? part.last() : ""))))
         .exceptionally(GroupInspection::refused);

@@ -1,9 +1,13 @@
 package io.minikafka.broker.groups;
 
 import io.minikafka.group.result.GroupSummary;
+import io.minikafka.group.share.QueueStatus;
 import io.minikafka.security.acl.Access;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A group's lag at one moment, in total and for each partition.
@@ -16,6 +20,7 @@ import java.util.OptionalLong;
  * @param maxMs the longest lag in time; empty if none is known
  * @param inFlight the total number of records in flight
  * @param partitions all partitions of the group's topics, sorted by topic and number
+ * @param queue empty unless it is a share group
  */
 public record GroupLag(
     GroupSummary summary,
@@ -25,7 +30,8 @@ public record GroupLag(
     int uncommitted,
     OptionalLong maxMs,
     long inFlight,
-    List<PartitionLag> partitions) {
+    List<PartitionLag> partitions,
+    Optional<QueueStatus> queue) {
 
   static GroupLag of(GroupSummary summary, long lastUsedMs, List<PartitionLag> partitions) {
     return new GroupLag(
@@ -39,7 +45,36 @@ public record GroupLag(
             .sum(),
         partitions.stream().flatMapToLong(one -> one.lagMs().stream()).max(),
         partitions.stream().mapToLong(one -> one.inFlight().orElse(0)).sum(),
-        List.copyOf(partitions));
+        List.copyOf(partitions),
+        Optional.empty());
+  }
+
+  GroupLag withQueue(Optional<QueueStatus> status) {
+    return new GroupLag(
+        summary,
+        lastUsedMs,
+        totalRecords,
+        unknown,
+        uncommitted,
+        maxMs,
+        inFlight,
+        partitions,
+        status);
+  }
+
+  /** The age of the oldest job that waits in a topic without workers; 0 during a pause. */
+  public long unattendedMs() {
+    Set<String> unattended =
+        queue.filter(status -> status.pausedAtMs().isEmpty()).stream()
+            .flatMap(status -> status.topics().stream())
+            .filter(topic -> topic.counts().waiting() > 0 && !topic.hasWorkers())
+            .map(QueueStatus.Topic::name)
+            .collect(Collectors.toSet());
+    return partitions.stream()
+        .filter(one -> one.isFromCommit() && unattended.contains(one.partition().topic()))
+        .flatMapToLong(one -> one.lagMs().stream())
+        .max()
+        .orElse(0);
   }
 
   /** Returns a copy that lists only these partitions, but keeps the totals of all. */
@@ -52,15 +87,19 @@ public record GroupLag(
         uncommitted,
         maxMs,
         inFlight,
-        List.copyOf(some));
+        List.copyOf(some),
+        queue);
   }
 
-  GroupLag visibleTo(Access access) {
+  public GroupLag visibleTo(Access access) {
     return access.isUnrestricted()
         ? this
         : of(
-            summary,
-            lastUsedMs,
-            partitions.stream().filter(one -> access.seesTopic(one.partition().topic())).toList());
+                summary,
+                lastUsedMs,
+                partitions.stream()
+                    .filter(one -> access.seesTopic(one.partition().topic()))
+                    .toList())
+            .withQueue(queue.map(status -> status.only(access::seesTopic)));
   }
 }

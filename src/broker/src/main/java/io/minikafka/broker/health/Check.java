@@ -16,6 +16,7 @@ public enum Check {
   CERTIFICATES("operate/security.md#rotation"),
   LIMITS("operate/sizing.md#memory"),
   LAG("recover/alerts.md#minikafkaunreadrecordsdeleted"),
+  QUEUES("recover/alerts.md#minikafkaqueuejobsfailed"),
   TRANSACTIONS("develop/transactions.md#inspect-and-abort"),
   DEAD_LETTERS("recover/alerts.md#minikafkadeadlettersblocked"),
   SCHEDULES("recover/alerts.md#minikafkaschedulelate"),

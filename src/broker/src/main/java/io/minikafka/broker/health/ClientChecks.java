@@ -4,11 +4,13 @@ import static io.minikafka.security.acl.Operation.DESCRIBE;
 import static io.minikafka.security.acl.ResourceType.GROUP;
 import static io.minikafka.security.acl.ResourceType.TRANSACTIONAL_ID;
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
 
 import io.minikafka.Counted;
 import io.minikafka.broker.ControlPlane;
+import io.minikafka.broker.groups.GroupLag;
 import io.minikafka.broker.groups.PartitionLag;
-import io.minikafka.group.result.GroupSummary;
 import io.minikafka.result.Echo;
 import io.minikafka.result.Result;
 import io.minikafka.security.acl.Access;
@@ -16,6 +18,7 @@ import io.minikafka.text.Amounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -38,23 +41,44 @@ final class ClientChecks {
     this.access = access;
   }
 
-  CompletableFuture<Result<List<Finding>>> lag() {
+  /** The findings of both lag and queues, from one pass over the groups. */
+  CompletableFuture<Result<List<Finding>>> groups(long nowMs) {
     List<Finding> found = new ArrayList<>();
     return controls
         .groups()
-        .forEach(group ->
-            lag(
-                    group.summary().group(),
-                    one -> hasConsumer(group.summary(), one),
-                    group.partitions(),
-                    access)
-                .forEach(found::add))
-        .thenApply(refusal -> refusal.isPresent() ? Result.refused(refusal.get()) : summary(found));
+        .forEach(group -> {
+          lag(group.summary().group(), one -> hasConsumer(group, one), group.partitions(), access)
+              .forEach(found::add);
+          QueueChecks.check(group, nowMs, access).forEach(found::add);
+        })
+        .thenApply(
+            refusal -> refusal.isPresent() ? Result.refused(refusal.get()) : Result.done(found));
   }
 
-  /** The members of a share group own a partition only while they hold its records. */
-  private static boolean hasConsumer(GroupSummary group, PartitionLag partition) {
-    return group.isShareGroup() ? group.members() > 0 : !partition.owner().isEmpty();
+  /** Each page of the manual stands for one kind of finding, and no kind hides another. */
+  static List<Finding> summarize(Check check, List<Finding> found) {
+    return found.stream()
+        .filter(finding -> finding.check() == check)
+        .distinct()
+        .collect(groupingBy(Finding::page, LinkedHashMap::new, toList()))
+        .values()
+        .stream()
+        .flatMap(kind -> Finding.summarize(kind.stream()).stream())
+        .toList();
+  }
+
+  /** A queue is not behind while it is paused, or if its only unfinished jobs take long. */
+  private static boolean hasConsumer(GroupLag group, PartitionLag partition) {
+    return group
+        .queue()
+        .map(queue ->
+            queue.pausedAtMs().isEmpty()
+                && queue.topics().stream()
+                    .anyMatch(topic ->
+                        topic.name().equals(partition.partition().topic())
+                            && topic.hasWorkers()
+                            && topic.counts().waiting() > 0))
+        .orElse(!partition.owner().isEmpty());
   }
 
   static Stream<Finding> lag(

@@ -71,7 +71,9 @@ public final class Doctor {
     add(Check.CORRUPTION, own, _ -> StorageChecks.corruption(sources, access));
 
     var clients = new ClientChecks(controls, access);
-    add(Check.LAG, clients::lag);
+    Source<List<Finding>> groups = once(() -> clients.groups(sources.now().toEpochMilli()));
+    add(Check.LAG, groups, found -> ClientChecks.summarize(Check.LAG, found));
+    add(Check.QUEUES, groups, found -> ClientChecks.summarize(Check.QUEUES, found));
     add(Check.TRANSACTIONS, clients::transactions);
     add(Check.CLIENTS, ifAllowed(DESCRIBE, clients::connections));
     add(Check.DEAD_LETTERS, ifAllowed(DESCRIBE, own), _ -> clients.deadLetters());
@@ -176,13 +178,17 @@ public final class Doctor {
             reason -> access.allowsCluster(DESCRIBE_CONFIGS) ? reason : "only the reserve is left");
   }
 
-  /** Reads at most once, however many checks share the result. */
   private <T> Source<T> ifAllowed(Operation operation, Source<T> source) {
     if (!access.allowsCluster(operation)) {
       return () ->
           Result.refusedFuture(
               BrokerError.FORBIDDEN, "you need %s on the cluster".formatted(operation));
     }
+    return once(source);
+  }
+
+  /** Reads at most once, however many checks share the result. */
+  private static <T> Source<T> once(Source<T> source) {
     var needed = new CompletableFuture<Boolean>();
     var result = needed.thenCompose(_ -> source.read());
     return () -> {

@@ -281,7 +281,9 @@ public final class MemoryBudget {
         .sum();
   }
 
-  /** The part of {@link Share#LAG_HISTORY} for the summaries. */
+  /**
+   * The part of {@link Share#LAG_HISTORY} for the summaries of lag. Those of queues have another.
+   */
   public long lagSummaryBytes() {
     return bytes(Share.LAG_HISTORY) / 4;
   }

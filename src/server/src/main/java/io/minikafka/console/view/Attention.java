@@ -89,6 +89,7 @@ final class Attention {
           name.isEmpty() ? section("Topics") : Link.to("Partitions", Urls.topic(name, ""));
       case SCHEDULES -> name.isEmpty() ? section("Topics") : ScheduleViews.link(request, name);
       case DEAD_LETTERS -> name.isEmpty() ? section("Groups") : deadLetters(request, name);
+      case QUEUES -> name.isEmpty() ? section("Groups") : Link.to("Queue", Urls.group(name, "lag"));
       case LAG -> name.isEmpty() ? section("Groups") : Link.to("Lag", Urls.group(name, "lag"));
       case TRANSACTIONS ->
           name.isEmpty()
