@@ -73,7 +73,7 @@ class PreconditionsTest {
     List<Function<TopicPrecondition, CompletableFuture<? extends Result<?>>>> changes =
         List.of(
             shown -> configure(shown, "retention.ms", "5000000"),
-            shown -> topics.addPartitions(BROKER, "t", shown, 2, false),
+            shown -> topics.addPartitions(BROKER, "t", shown, 2, false, _ -> {}),
             shown -> topics.deleteRecords(BROKER, "t", shown, List.of(new LogStart(0, 10)), false),
             shown -> topics.delete(BROKER, "t", shown, false));
     for (var change : changes) {

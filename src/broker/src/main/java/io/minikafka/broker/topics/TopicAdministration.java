@@ -73,6 +73,7 @@ public final class TopicAdministration {
   private volatile Optional<TopicHistory> history = Optional.empty();
   private volatile Optional<Schedules> schedules = Optional.empty();
   private volatile Optional<ScheduleConversion> conversion = Optional.empty();
+  private volatile Optional<Coordinator> groups = Optional.empty();
 
   public TopicAdministration(
       Topics topics,
@@ -98,6 +99,7 @@ public final class TopicAdministration {
   /** Without this call, no existing topic can become a schedule. */
   public void useCoordinator(Coordinator coordinator) {
     conversion = Optional.of(new ScheduleConversion(coordinator, worker));
+    groups = Optional.of(coordinator);
   }
 
   public ScheduleWarnings scheduleWarnings(Caller caller) {
@@ -539,22 +541,54 @@ public final class TopicAdministration {
    */
   public CompletableFuture<Result<TopicDescription>> addPartitions(
       Caller caller, String name, long partitions, boolean validateOnly) {
-    return addPartitions(caller, name, TopicPrecondition.NONE, partitions, validateOnly);
+    return addPartitions(caller, name, TopicPrecondition.NONE, partitions, validateOnly, _ -> {});
   }
 
+  /**
+   * @param orderWarning is told, before the result, if the topic has an ordered queue
+   */
   public CompletableFuture<Result<TopicDescription>> addPartitions(
       Caller caller,
       String name,
       TopicPrecondition expected,
       long partitions,
-      boolean validateOnly) {
-    return modify(
-        caller,
-        AuditAction.TOPIC_ADD_PARTITIONS,
-        "expanded",
-        name,
-        validateOnly,
-        before -> topics.addPartitions(name, expected, partitions, validateOnly, before));
+      boolean validateOnly,
+      Consumer<String> orderWarning) {
+    boolean grows =
+        topics.topic(name).filter(old -> old.partitions().size() < partitions).isPresent();
+    var added =
+        modify(
+            caller,
+            AuditAction.TOPIC_ADD_PARTITIONS,
+            "expanded",
+            name,
+            validateOnly,
+            before -> topics.addPartitions(name, expected, partitions, validateOnly, before));
+    return !grows
+        ? added
+        : added.thenCombine(
+            hasOrderedQueue(name),
+            (result, isOrdered) -> {
+              if (isOrdered && result instanceof Result.Done<?>) {
+                String warning =
+                    "topic '%s' has a queue with share.ordered=true. Added partitions move keys, so a key's new jobs can overtake its unfinished ones"
+                        .formatted(name);
+                // Kafka's response has no field for a warning.
+                LOG.log(
+                    validateOnly ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
+                    warning);
+                orderWarning.accept(warning);
+              }
+              return result;
+            });
+  }
+
+  /** False while the groups are unavailable, because topics do not depend on them. */
+  private CompletableFuture<Boolean> hasOrderedQueue(String topic) {
+    return groups
+        .map(running ->
+            running.queryQueues(queues -> queues.isOrdered(topic)).exceptionally(_ -> false))
+        .orElseGet(() -> now(false));
   }
 
   /**

@@ -23,6 +23,13 @@ public record Queues(
     return groups.findAll(ShareGroup.class).map(this::view);
   }
 
+  /** Whether any share group runs the topic's jobs in order. */
+  public boolean isOrdered(String topic) {
+    return groups
+        .findAll(ShareGroup.class)
+        .anyMatch(group -> group.config().shareOrdered() && group.topicNames().contains(topic));
+  }
+
   private QueueView view(ShareGroup group) {
     return new QueueView(group, logs, nowMs, wallMs);
   }

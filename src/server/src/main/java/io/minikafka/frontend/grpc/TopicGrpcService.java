@@ -243,6 +243,7 @@ public class TopicGrpcService implements TopicService {
   @Override
   public Uni<TopicServiceAddPartitionsResponse> addPartitions(
       TopicServiceAddPartitionsRequest request) {
+    var response = TopicServiceAddPartitionsResponse.newBuilder();
     return ask(
         (topics, caller) ->
             topics.addPartitions(
@@ -250,12 +251,10 @@ public class TopicGrpcService implements TopicService {
                 request.getName(),
                 TopicPrecondition.ofId(request.getExpectedTopicId()),
                 request.getPartitionCount(),
-                request.getValidateOnly()),
+                request.getValidateOnly(),
+                response::setOrderWarning),
         field -> path(field, ""),
-        topic ->
-            TopicServiceAddPartitionsResponse.newBuilder()
-                .setTopic(TopicMessages.topic(topic.entry()))
-                .build());
+        topic -> response.setTopic(TopicMessages.topic(topic.entry())).build());
   }
 
   @Override

@@ -15,6 +15,8 @@ import io.minikafka.client.ProducerRecord;
 import io.minikafka.client.ProducerSettings;
 import io.minikafka.client.ServerAddress;
 import io.minikafka.disk.LocalDisk;
+import io.minikafka.group.GroupEvent;
+import io.minikafka.group.share.Pause;
 import io.minikafka.log.backup.ArchiveReader;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.net.BufferLeaks;
@@ -161,6 +163,34 @@ class ShareConsumerTest {
     broker.restart();
     value(broker.controls().resets().undo(Caller.BROKER, "g", false, false).get());
 
+    backUpAndRestore(restored);
+    try (var worker = worker()) {
+      assertEquals(List.of("a#2"), names(take(worker)));
+    }
+  }
+
+  @Test
+  void pauseSurvivesARestore(@TempDir Path restored) throws Exception {
+    produce(List.of("a"));
+    assertEquals(new Pause.Done(true), pause(true));
+    backUpAndRestore(restored);
+    assertEquals(new Pause.Done(true), pause(false));
+    try (var worker = worker()) {
+      assertEquals(List.of("a#1"), names(take(worker)));
+    }
+  }
+
+  private Object pause(boolean paused) throws Exception {
+    var request = new Pause(paused, false);
+    return value(
+        broker
+            .data()
+            .coordinator()
+            .ask(ticket -> new GroupEvent.Kafka(ticket, "g", request))
+            .get());
+  }
+
+  private void backUpAndRestore(Path restored) throws Exception {
     var archive = new ByteArrayOutputStream();
     var feed = value(broker.controls().logs().backup(Caller.BROKER));
     for (var chunk = value(feed.next().get());
@@ -172,9 +202,6 @@ class ShareConsumerTest {
         .run(new ByteArrayInputStream(archive.toByteArray()), new ArchiveReader.Listener() {});
     broker.close();
     broker = EmbeddedBroker.start(restored, NO_RETRY_DELAY);
-    try (var worker = worker()) {
-      assertEquals(List.of("a#2"), names(take(worker)));
-    }
   }
 
   @Test
