@@ -36,8 +36,8 @@ abstract class GroupConfigScenarios extends Scenarios {
   void unknownGroupHasTheDefaults() throws Exception {
     Map<String, String> described = new TreeMap<>();
     for (ConfigEntry entry : describe().entries()) {
-      // Kafka has no retry delay.
-      if (entry.name().matches("(consumer|share|errors)\\.(?!retry).*")) {
+      // Kafka has no retry delay, rate limit or order.
+      if (entry.name().matches("(consumer|share|errors)\\.(?!retry|max|ordered).*")) {
         // Our own defaults differ for these, so the broker's settings select Kafka's.
         assertEquals(
             entry.name().matches("share\\.(auto\\.offset\\.reset|isolation\\.level)")
