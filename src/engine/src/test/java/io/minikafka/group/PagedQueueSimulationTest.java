@@ -109,6 +109,7 @@ class PagedQueueSimulationTest {
     int attempts;
     boolean finished;
     boolean wasEverFinished;
+    boolean hadLastAttempt;
     long dueAtMs;
     @Nullable UUID token;
     boolean isLockStored;
@@ -238,6 +239,7 @@ class PagedQueueSimulationTest {
       expected.ifPresent(range -> {
         Job job = jobs.get((int) range.first());
         job.attempts++;
+        job.hadLastAttempt |= job.attempts == LIMIT;
         job.dueAtMs = 0;
         job.token = token;
         job.isLockStored = isFinalized;
@@ -421,7 +423,8 @@ class PagedQueueSimulationTest {
         DeliveredRange range =
             ranges[offset] != null ? ranges[offset] : new DeliveredRange(0, 0, count);
         job.finished = range.count() == DeliveredRange.FINISHED;
-        assertTrue(!job.finished || job.wasEverFinished, "a job was skipped");
+        // A load fails a job whose last attempt has no lock.
+        assertTrue(!job.finished || job.wasEverFinished || job.hadLastAttempt, "a job was skipped");
         job.attempts = range.count();
         job.dueAtMs = range.awaitsRetry() ? range.releasedAtMs() + job.delayMs() : 0;
         job.token = range.claim() == null ? null : range.claim().token();
