@@ -187,7 +187,10 @@ final class TopicSection implements Section {
             .setPartitionCount(count);
     Step.Call call =
         validate ->
-            admin.call(stub -> stub.addPartitions(request.setValidateOnly(validate).build()));
+            plan.warn(
+                admin
+                    .call(stub -> stub.addPartitions(request.setValidateOnly(validate).build()))
+                    .getOrderWarning());
     String change = "partitions %d -> %d".formatted(topic.getPartitionCount(), count);
     plan.validateAndAdd(
         new Step(Step.Action.UPDATE, "topic", topic.getName(), List.of(change), call));

@@ -169,6 +169,7 @@ final class TopicAlterCommand extends ChangeCommand {
             .setValidateOnly(dryRun)
             .build();
     var answer = admin.call(stub -> stub.addPartitions(request));
+    RestoreText.warn(err(), answer.getOrderWarning());
     printResult(
         TopicJson.topic(answer.getTopic()).put("dryRun", dryRun),
         "%s %s %s".formatted(topic, dryRun ? "would have" : "has", Counted.of(count, "partition")));

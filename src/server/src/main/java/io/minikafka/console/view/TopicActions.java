@@ -197,6 +197,10 @@ public final class TopicActions {
         : new Dialog("Grow %s to %s?".formatted(name, partitions), Urls.topic(name, ""))
             .text(
                 "Keys will map to different partitions, so a key's old and new records may be read out of order. Partitions cannot be removed.")
+            .warnings(
+                response.getOrderWarning().isEmpty()
+                    ? List.of()
+                    : List.of(response.getOrderWarning()))
             .command(new ShellCommand("topic alter", name).option("--partitions", total))
             .review(request.form())
             .carry(Dialog.TOPIC_ID, response.getTopic().getId())
