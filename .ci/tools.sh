@@ -24,20 +24,28 @@ install_unpacked() (
   echo "$*" >packages
 )
 
-install_conda() {
-  [ "$(cat "$tools/conda/packages" 2>/dev/null)" != "$*" ] || return 0
-  micromamba create -q -y -p "$tools/conda" -c conda-forge "$@" && echo "$*" >"$tools/conda/packages"
+conda_environment() {
+  [ "$(cat "$tools/$1/packages" 2>/dev/null)" != "${*:2}" ] || return 0
+  micromamba create -q -y -p "$tools/$1" -c conda-forge "${@:2}" && echo "${*:2}" >"$tools/$1/packages"
+}
+
+install_conda() { conda_environment conda "$@"; }
+
+# Conda packages with a Python of their own, which stays off the PATH.
+install_lint() {
+  conda_environment lint "$@" && mkdir -p "$tools/bin" || return
+  for package; do ln -sf "../lint/bin/${package%%=*}" "$tools/bin/" || return; done
 }
 
 install_npm() {
   npm install --prefix "$tools/npm" --no-audit --no-fund --loglevel=error "$@"
 }
 
-for registry in debian unpacked conda npm; do
+for registry in debian unpacked conda lint npm; do
   packages=$(awk -v registry="$registry" '$1 == registry { printf "%s ", $2 }' .ci/tools.txt)
   # shellcheck disable=SC2086 # one word per package
   [ -z "$packages" ] || "install_$registry" $packages \
     || echo "WARNING: cannot install ${packages}from $registry" >&2
 done
-export PATH="$PATH:$tools/unpacked/usr/sbin:$tools/conda/bin:$tools/npm/node_modules/.bin"
+export PATH="$PATH:$tools/bin:$tools/unpacked/usr/sbin:$tools/conda/bin:$tools/npm/node_modules/.bin"
 export NODE_PATH="$tools/npm/node_modules${NODE_PATH:+:$NODE_PATH}"
