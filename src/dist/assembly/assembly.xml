@@ -45,6 +45,7 @@
         <include>docs/**</include>
         <include>deploy/**</include>
         <include>proto/**</include>
+        <include>src/clients/minikafka.*</include>
         <!-- The manual links to these. -->
         <include>src/*/src/main/java/**</include>
         <include>src/test-data/golden/**</include>
