@@ -1,7 +1,7 @@
 // Sends genuine and forged webhooks to the manual's nginx hook, or verifies them as a worker with
 // the manual's verify.mjs. The libraries only compute here, and make no requests.
 // Usage: webhooks.js send URL
-//        webhooks.js work URL BASIC_LOGIN VERIFY_MODULE
+//        webhooks.js work URL USER:PASSWORD VERIFY_MODULE
 const assert = require("node:assert");
 const { CloudEvent, HTTP } = require("cloudevents");
 const { Webhook } = require("standardwebhooks");
@@ -58,13 +58,14 @@ function attempt(action) {
 
 async function workAll() {
   const manual = await import(verifyModule);
-  const post = (path) => fetch(`${url}/v1/${path}`, { method: "POST", headers: { Authorization: `Basic ${login}` } });
-  for (let name; name !== "cloudevents structured"; ) {
-    const response = await post("groups/workers/topics/payments/next");
-    assert.equal(response.status, 200);
-    const job = { headers: response.headers, body: Buffer.from(await response.arrayBuffer()) };
-    const sent = Object.fromEntries(new URLSearchParams(job.headers.get("Minikafka-Headers")));
-    name = sent["webhook-case"];
+  const { Queue } = await import("../../../clients/minikafka.mjs");
+  const [user, password] = login.split(":");
+  const stop = new AbortController();
+  await new Queue(url, "payments", { user, password }).work("workers", verify, { signal: stop.signal });
+
+  function verify(job) {
+    const sent = job.headers;
+    const name = sent["webhook-case"];
     const [sender] = name.split(" ");
     let outcome;
     if (sender === "cloudevents") {
@@ -75,11 +76,11 @@ async function workAll() {
       outcome = attempt(() => manual[`${sender}Event`](job, secret).data.name);
       // This control shows that the event really is too old for the library's usual call.
       const usual = attempt(() =>
-        sender === "stripe" ? webhooks.constructEvent(job.body, sent["stripe-signature"], secret) : new Webhook(secret).verify(job.body, sent));
+        sender === "stripe" ? webhooks.constructEvent(job.bytes(), sent["stripe-signature"], secret) : new Webhook(secret).verify(job.bytes(), sent));
       if (outcome !== "refused") outcome += `, but ${usual} by the worker's clock`;
     }
     console.log(`${name}: ${outcome}`);
-    assert.equal((await post(`receipts/${job.headers.get("Minikafka-Receipt")}/accept`)).status, 204);
+    if (name === "cloudevents structured") stop.abort();
   }
 }
 

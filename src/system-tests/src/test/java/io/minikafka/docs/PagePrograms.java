@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.slf4j.Logger;
 
-/** Sets up a directory as the reader of a page does: its programs, and the jars in libs. */
+/** Sets up a directory as the reader of a page does: its programs, the clients and the jars. */
 final class PagePrograms {
   /** The broker's address in the manual. */
   static final String ADDRESS = "localhost:9092";
@@ -26,6 +26,9 @@ final class PagePrograms {
     for (MatchResult program : SAVED.matcher(page).results().toList()) {
       Files.writeString(
           directory.resolve(program.group(1)), program.group(2).replace(ADDRESS, address));
+    }
+    for (String client : List.of("minikafka.mjs", "minikafka.py")) {
+      Files.copy(Path.of("src/clients", client), directory.resolve(client));
     }
     Path libs = Files.createDirectory(directory.resolve("libs"));
     for (Path jar : List.of(jarOf(KafkaProducer.class), jarOf(Logger.class))) {

@@ -34,7 +34,7 @@ public record Program(List<String> command) {
   }
 
   /** Skips the test unless the comma-separated modules are installed. */
-  static Program python(String script, String modules) throws InterruptedException {
+  public static Program python(String script, String modules) throws InterruptedException {
     return python(PYTHON, script, modules);
   }
 

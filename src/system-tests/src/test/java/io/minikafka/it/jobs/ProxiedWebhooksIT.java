@@ -141,7 +141,7 @@ class ProxiedWebhooksIT {
     assertEquals(0, sent.exitCode(), sent::err);
     var worked =
         Launcher.runCommand(
-            later, program.with("work", PROXY, login("admin"), "" + verify).command());
+            later, program.with("work", PROXY, "admin:" + PASSWORD, "" + verify).command());
 
     assertEquals(
         """

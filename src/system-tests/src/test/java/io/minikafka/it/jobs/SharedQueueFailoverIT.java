@@ -1,40 +1,38 @@
 package io.minikafka.it.jobs;
 
 import static io.minikafka.security.TestAcls.PASSWORD;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.groupingBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.client.Tls;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.minikafka.it.cluster.Node;
 import io.minikafka.it.cluster.TestCluster;
 import io.minikafka.it.cluster.TestCluster.Broker;
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.it.fixture.WarmCommands;
+import io.minikafka.it.jobs.ClientProcess.Language;
 import io.minikafka.it.smallpod.Workload;
 import io.minikafka.security.TestCertificate;
 import io.minikafka.suite.Chaos;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -44,15 +42,19 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The manual's Python and Node workers and a Java share consumer work off one queue, with TLS,
- * users and ACLs, while each of two brokers is killed as the leader. Every HTTP client stays with
- * one broker, so it works with a leader, through a standby, and without its broker.
+ * The Node and Python clients and a Java share consumer work off one queue, with TLS, users and
+ * ACLs. First all workers are replaced, as in a deploy. Then each of two brokers is killed as the
+ * leader, and then the HTTP workers. One client starts at each broker, so they work with a leader,
+ * through a standby, and without their broker.
  */
 @Chaos
 @Timeout(900)
 class SharedQueueFailoverIT {
-  private static final List<String> WORKERS = List.of("PYTHON", "NODE", "JAVA");
-  private static final int KILLS = 2;
+  private static final List<Language> LANGUAGES = List.of(Language.NODE, Language.NEWER_PYTHON);
+  private static final int CONCURRENCY = 16;
+
+  /** One delivery of a job. Its worker may not know whether the broker has stored the accept. */
+  private record Run(String position, int attempt, boolean isFinished, boolean isConfirmed) {}
 
   private static final String RESOURCES =
       """
@@ -65,15 +67,16 @@ class SharedQueueFailoverIT {
       """;
 
   private final Workload load = new Workload();
-  private final List<Process> processes = new ArrayList<>();
-
-  /** Each request sends a new job, so no job is in the topic twice. */
-  private final AtomicInteger names = new AtomicInteger();
-
-  private final Set<String> sent = ConcurrentHashMap.newKeySet();
-  private final Set<String> received = ConcurrentHashMap.newKeySet();
-  private final Set<String> confirmed = ConcurrentHashMap.newKeySet();
+  private final List<ClientProcess> senders = new ArrayList<>();
+  private final List<ClientProcess> allWorkers = new ArrayList<>();
+  private final List<ClientProcess> killedWorkers = new ArrayList<>();
+  private final Queue<Run> javaRuns = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger submitted = new AtomicInteger();
   private volatile boolean sending = true;
+
+  private List<Broker> brokers = List.of();
+  private List<ClientProcess> workers = List.of();
+  private AtomicBoolean javaShouldStop = new AtomicBoolean();
 
   @TempDir Path dir;
   private TestCertificate ca;
@@ -89,43 +92,123 @@ class SharedQueueFailoverIT {
   void everyStoredJobIsAcceptedAndNoneReturns() throws Exception {
     try (var cluster = new TestCluster(dir).patient()) {
       String[] flags = secureFlags();
-      List<Broker> brokers = List.of(cluster.addBroker(flags), cluster.addBroker(flags));
+      brokers = List.of(cluster.addBroker(flags), cluster.addBroker(flags));
       cluster.bootstrap();
       brokers.getFirst().node().start().awaitOutput(" serves: ");
       brokers.getLast().node().start().awaitOutput(" stands by: ");
-      Path resources = Files.writeString(dir.resolve("resources.yaml"), RESOURCES);
-      run(brokers.getFirst(), "apply", "-f", resources.toString());
+      run("apply", "-f", Files.writeString(dir.resolve("resources.yaml"), RESOURCES).toString());
       try {
-        brokers.forEach(broker -> load.start("sender", () -> send(broker)));
-        startWorker(PageWorker.PYTHON, brokers.getFirst());
-        startWorker(PageWorker.NODE, brokers.getLast());
-        load.start("JAVA", () -> workInJava(cluster.dataAddresses()));
-        awaitEveryWorker();
-        for (int kill = 0; kill < KILLS; kill++) {
-          Node leader = brokers.get(kill % 2).node();
-          Broker standby = brokers.get((kill + 1) % 2);
-          leader.kill();
-          await("a failover", standby::hasTakenOver);
-          assertFalse(standby.node().output().contains("ERROR"), standby.node().output());
-          leader.start().awaitOutput(" stands by: ");
-          awaitEveryWorker();
+        for (Language language : LANGUAGES) {
+          senders.add(start(language, Map.of("user", "shop")));
         }
-        sending = false;
-        await("the senders to end", () -> count("senders ended") == brokers.size());
-        await("an empty queue", () -> isFinished(brokers.getFirst()));
-        await("the workers' output", () -> count("received") == count("settled"));
+        load.start("the shop", this::send);
+        deploy(cluster);
+        killEachLeader();
+        killedWorkers.addAll(workers);
+        workers.forEach(ClientProcess::close);
+        startHttpWorkers(true);
+        awaitEveryWorker();
+        drain();
+        stopWorkers();
       } finally {
-        processes.forEach(process -> process.toHandle().destroyForcibly());
         List<Throwable> failures = load.stop();
-        System.out.printf("%d jobs got a 200; %s%n", sent.size(), load.figures());
+        senders.forEach(ClientProcess::close);
+        allWorkers.forEach(ClientProcess::close);
         assertEquals(List.of(), failures.stream().map(Throwable::getCause).toList());
       }
     }
-    assertEquals(Set.of(), without(sent, received), "jobs that no worker has received");
-    // A kill can lose the response to the one accept that each worker has in flight.
-    Set<String> unconfirmed = without(sent, confirmed);
-    System.out.println("accepted without a response: " + unconfirmed);
-    assertTrue(unconfirmed.size() <= KILLS * WORKERS.size(), unconfirmed::toString);
+    verifyRuns();
+  }
+
+  private void deploy(TestCluster cluster) throws Exception {
+    startHttpWorkers(false);
+    startJavaWorker(cluster);
+    awaitEveryWorker();
+    // These jobs outlast the grace period, so their workers must hand them back.
+    await(
+        "a long job in each HTTP worker",
+        () -> {
+          submit(senders.getFirst(), "hold");
+          return workers.stream().allMatch(one -> one.values("started", "text").contains("hold"));
+        });
+    stopWorkers();
+    startHttpWorkers(true);
+    startJavaWorker(cluster);
+    awaitEveryWorker();
+    drain();
+    assertEquals(List.of(), runs().stream().filter(run -> run.attempt() > 1).toList());
+    sending = true;
+  }
+
+  private void killEachLeader() throws Exception {
+    for (Broker leader : brokers) {
+      Broker standby = brokers.get(1 - brokers.indexOf(leader));
+      awaitEveryWorker();
+      leader.node().kill();
+      await("a failover", standby::hasTakenOver);
+      assertFalse(standby.node().output().contains("ERROR"), standby.node().output());
+      awaitEveryWorker();
+      leader.node().start().awaitOutput(" stands by: ");
+    }
+  }
+
+  private void drain() throws Exception {
+    synchronized (this) {
+      sending = false;
+    }
+    await("all sends", () -> stored().size() == submitted.get());
+    await("an empty queue", () -> ClientRig.isZeroLag(run("lag", "mailers", "--output=json")));
+  }
+
+  private void verifyRuns() {
+    Map<String, List<Run>> byJob = runs().stream().collect(groupingBy(Run::position));
+    for (String position : stored()) {
+      List<Run> runs = byJob.getOrDefault(position, List.of());
+      assertTrue(runs.stream().anyMatch(Run::isFinished), () -> position + " never ran: " + runs);
+    }
+    for (List<Run> runs : byJob.values()) {
+      for (Run accepted : runs.stream().filter(Run::isConfirmed).toList()) {
+        // A run that was handed back has the same attempt as the next, but has not finished.
+        List<Run> last =
+            runs.stream()
+                .filter(run -> run.attempt() >= accepted.attempt() + (run.isFinished() ? 0 : 1))
+                .toList();
+        assertEquals(List.of(accepted), last, "a job has returned after its accept");
+      }
+    }
+    System.out.printf(
+        "%d jobs got a 200; %d are stored; %d runs, of which %d have a confirmed accept%n",
+        stored().size(),
+        byJob.size(),
+        runs().size(),
+        runs().stream().filter(Run::isConfirmed).count());
+  }
+
+  private List<String> stored() {
+    senders.forEach(sender -> assertEquals(List.of(), sender.events("failed")));
+    return senders.stream().flatMap(sender -> sender.values("sent", "position").stream()).toList();
+  }
+
+  /** A client reports every accept that the broker has not confirmed, unless it is killed. */
+  private List<Run> runs() {
+    List<Run> runs = new ArrayList<>(javaRuns);
+    for (ClientProcess worker : allWorkers) {
+      Set<String> finished = Set.copyOf(worker.values("finished", "position"));
+      Set<String> doubtful = new HashSet<>(worker.values("error", "position"));
+      if (killedWorkers.contains(worker)) {
+        // A job keeps its slot until its accept is sent, and one request of accepts is in flight.
+        List<String> inOrder = worker.values("finished", "position");
+        doubtful.addAll(
+            inOrder.subList(Math.max(0, inOrder.size() - 2 * CONCURRENCY), inOrder.size()));
+      }
+      for (JsonNode job : worker.events("started")) {
+        String position = job.get("position").asText();
+        boolean isFinished = finished.contains(position);
+        boolean isConfirmed = isFinished && !doubtful.contains(position);
+        runs.add(new Run(position, job.get("attempt").asInt(), isFinished, isConfirmed));
+      }
+    }
+    return runs;
   }
 
   private String[] secureFlags() throws IOException {
@@ -138,66 +221,59 @@ class SharedQueueFailoverIT {
     };
   }
 
-  private void send(Broker broker) throws Exception {
-    String login = Base64.getEncoder().encodeToString(("shop:" + PASSWORD).getBytes(UTF_8));
-    var request =
-        HttpRequest.newBuilder(URI.create(url(broker) + "/v1/topics/mails/records"))
-            .header("Authorization", "Basic " + login)
-            .timeout(Duration.ofMinutes(1));
-    try (var client =
-        HttpClient.newBuilder().sslContext(Tls.trusting(ca.cert()).context()).build()) {
-      while (sending && load.pause(10)) {
-        String job = "job" + names.incrementAndGet();
-        try {
-          request.POST(BodyPublishers.ofString("{\"to\":\"" + job + "\"}"));
-          var response = client.send(request.build(), BodyHandlers.ofString());
-          if (response.statusCode() == 200) {
-            sent.add(job);
-          } else {
-            assertEquals(503, response.statusCode(), response::body);
-            load.count("sends with 503", 1);
-          }
-        } catch (IOException brokerIsDown) {
-          load.count("sends without a response", 1);
-          var _ = load.pause(200);
-        }
-      }
-    }
-    load.count("senders ended", 1);
-  }
-
-  private void startWorker(PageWorker worker, Broker broker) throws Exception {
-    ProcessBuilder command =
-        worker.save(
-            dir,
-            url(broker),
-            "mailer:" + PASSWORD,
-            source -> source.replace("archivers", "mailers").replace("break", "continue"));
-    command.environment().put("SSL_CERT_FILE", ca.cert().toString());
-    command.environment().put("NODE_EXTRA_CA_CERTS", ca.cert().toString());
-    Process process = command.redirectErrorStream(true).start();
-    processes.add(process);
-    load.start(worker.name(), () -> follow(worker.name(), process));
-  }
-
-  private void follow(String worker, Process process) throws IOException {
-    try (var lines = process.inputReader(UTF_8)) {
-      String job = "";
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        if (line.startsWith("retrying: ")) {
-          load.count(worker + " reconnected", 1);
-        } else if (line.equals("accept") || line.equals("the lock was gone")) {
-          onSettled(worker, job, line.equals("accept"));
-        } else {
-          assertTrue(line.matches("(mail to|archived) job\\d+"), line);
-          job = line.substring(line.indexOf("job"));
-          onReceived(job);
-        }
+  private void send() throws Exception {
+    while (load.pause(20)) {
+      for (ClientProcess sender : senders) {
+        submit(sender, "mail");
       }
     }
   }
 
-  private void workInJava(String addresses) throws InterruptedException {
+  private synchronized void submit(ClientProcess sender, String value) throws IOException {
+    if (sending) {
+      sender.send(List.of(Map.of("value", value, "key", "order-" + submitted.incrementAndGet())));
+    }
+  }
+
+  private ClientProcess start(Language language, Map<String, ?> more) throws Exception {
+    List<String> urls = brokers.stream().map(broker -> "https://" + broker.adminAddress()).toList();
+    Map<String, Object> options = new HashMap<>(more);
+    options.put("url", language == Language.NODE ? urls : urls.reversed());
+    options.putAll(Map.of("topic", "mails", "password", PASSWORD, "ca", ca.cert().toString()));
+    return new ClientProcess(language, options);
+  }
+
+  private void startHttpWorkers(boolean finishesLongJobs) throws Exception {
+    workers = new ArrayList<>();
+    var options =
+        Map.of("user", "mailer", "group", "mailers", "concurrency", CONCURRENCY, "jobMs", 200);
+    for (Language language : LANGUAGES) {
+      ClientProcess worker = start(language, options);
+      workers.add(worker);
+      allWorkers.add(worker);
+      if (finishesLongJobs) {
+        worker.openGate();
+      }
+    }
+  }
+
+  private void startJavaWorker(TestCluster cluster) {
+    var shouldStop = new AtomicBoolean();
+    javaShouldStop = shouldStop;
+    load.start("Java", () -> workInJava(cluster.dataAddresses(), shouldStop));
+  }
+
+  private void stopWorkers() throws Exception {
+    long stopped = count("Java stopped");
+    javaShouldStop.set(true);
+    workers.forEach(ClientProcess::terminate);
+    for (ClientProcess worker : workers) {
+      worker.await("stopped", 1);
+    }
+    await("the Java worker to stop", () -> count("Java stopped") > stopped);
+  }
+
+  private void workInJava(String addresses, AtomicBoolean shouldStop) throws InterruptedException {
     Map<String, Object> config = new HashMap<>();
     config.put("bootstrap.servers", addresses);
     config.put("group.id", "mailers");
@@ -214,43 +290,25 @@ class SharedQueueFailoverIT {
     var text = new StringDeserializer();
     try (var consumer = new KafkaShareConsumer<>(config, text, text)) {
       consumer.subscribe(List.of("mails"));
-      while (load.pause(0)) {
+      while (load.pause(0) && !shouldStop.get()) {
         for (var record : consumer.poll(Duration.ofMillis(200))) {
-          String job = record.value().replaceAll(".*(job\\d+).*", "$1");
-          onReceived(job);
           var errors = consumer.commitSync().values();
-          onSettled("JAVA", job, !errors.isEmpty() && errors.stream().allMatch(Optional::isEmpty));
+          boolean isConfirmed = !errors.isEmpty() && errors.stream().allMatch(Optional::isEmpty);
+          String position = record.partition() + ":" + record.offset();
+          javaRuns.add(new Run(position, record.deliveryCount().orElseThrow(), true, isConfirmed));
         }
       }
     }
-  }
-
-  private void onReceived(String job) {
-    assertFalse(confirmed.contains(job), () -> job + " has returned after its accept");
-    load.count("received", 1);
-    if (!received.add(job)) {
-      load.count("received again", 1);
-    }
-  }
-
-  private void onSettled(String worker, String job, boolean isConfirmed) {
-    if (isConfirmed) {
-      confirmed.add(job);
-    }
-    load.count(worker + (isConfirmed ? " accepted" : " lost its lock"), 1);
-    load.count("settled", 1);
+    load.count("Java stopped", 1);
   }
 
   private void awaitEveryWorker() throws Exception {
-    for (String worker : WORKERS) {
-      long goal = count(worker + " accepted") + 30;
-      await("jobs for " + worker, () -> count(worker + " accepted") >= goal);
+    List<IntSupplier> counts = new ArrayList<>(List.of(javaRuns::size));
+    workers.forEach(worker -> counts.add(() -> worker.events("finished").size()));
+    for (IntSupplier count : counts) {
+      int goal = count.getAsInt() + 30;
+      await("jobs for each of Java and " + workers, () -> count.getAsInt() >= goal);
     }
-  }
-
-  /** The lag includes the jobs that are locked. */
-  private boolean isFinished(Broker broker) throws IOException {
-    return run(broker, "group", "describe", "mailers").contains("3 partitions, lag 0 offsets");
   }
 
   private long count(String figure) {
@@ -261,22 +319,12 @@ class SharedQueueFailoverIT {
     Node.await(what, () -> !load.pause(0) || condition.call());
   }
 
-  private String run(Broker broker, String... command) throws IOException {
+  private String run(String... command) throws IOException {
     List<String> words = new ArrayList<>(List.of(command));
-    words.addAll(List.of("--admin=" + broker.adminAddress(), "--ca-file=" + ca.cert()));
+    words.addAll(List.of("--admin=" + brokers.getFirst().adminAddress(), "--ca-file=" + ca.cert()));
     words.addAll(List.of("--user=admin", "--password-file=" + password));
     Launcher.Result result = WarmCommands.run(words.toArray(String[]::new));
     assertEquals(0, result.exitCode(), result::err);
     return result.out();
-  }
-
-  private static String url(Broker broker) {
-    return "https://" + broker.adminAddress();
-  }
-
-  private static Set<String> without(Set<String> jobs, Set<String> others) {
-    Set<String> rest = new HashSet<>(jobs);
-    rest.removeAll(others);
-    return rest;
   }
 }
