@@ -447,12 +447,11 @@ class SchedulesIT {
   }
 
   @Test
-  void anEmptyKeyCanOnlyCancelItsJob() {
-    createSchedule("blank", new Job("", "stored", DUE));
+  void anEmptyKeyCanOnlyCancelAJob() {
+    createSchedule("blank");
     browser.open("/ui/topics/blank/jobs").press("Add job").choose("key-as", "empty");
-    browser.fill("due", "+1h" + Keys.ENTER).seesIn("dialog .alert.bad", "needs a key");
-    browser.choose("value-as", "null").press("Add job").sees("This cancels").press("Send anyway");
-    browser.sees("No waiting jobs");
+    browser.fill("due", "+1h" + Keys.ENTER).seesIn("dialog .alert.bad", "key is empty");
+    browser.choose("value-as", "null").press("Add job").seesIn("#notice", "Cancelled the job");
   }
 
   @Test

@@ -180,7 +180,7 @@ public final class RecordAppender {
       return Optional.of(
           Refusal.invalid(
               "key",
-              "the key is empty, so jobs in the schedule '%s' would replace each other; give each job its own key, or none"
+              "the key is empty, so jobs in the schedule '%s' would replace each other; give each job its own key"
                   .formatted(topic.name())));
     }
     return switch (place(record)) {

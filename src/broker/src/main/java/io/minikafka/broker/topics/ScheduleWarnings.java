@@ -32,16 +32,19 @@ public final class ScheduleWarnings {
   private final InstantSource wallClock;
   private final Function<UUID, Optional<ScheduleStatus>> statuses;
   private final Access access;
+  private final boolean isSecured;
 
   ScheduleWarnings(
       Topics topics,
       InstantSource wallClock,
       Function<UUID, Optional<ScheduleStatus>> statuses,
-      Access access) {
+      Access access,
+      boolean isSecured) {
     this.topics = topics;
     this.wallClock = wallClock;
     this.statuses = statuses;
     this.access = access;
+    this.isSecured = isSecured;
   }
 
   /** Call it before the deletion. */
@@ -61,9 +64,9 @@ public final class ScheduleWarnings {
 
   /** The readers of a target may fetch its schedule's schemas only while it is that target. */
   private Optional<String> lostSchemas(String name, Optional<String> newTarget) {
-    boolean hasSchemas = topics.topic(BuiltInRegistry.TOPIC).isPresent();
+    boolean needsRights = isSecured && topics.topic(BuiltInRegistry.TOPIC).isPresent();
     return target(name)
-        .filter(target -> hasSchemas && !newTarget.equals(Optional.of(target)))
+        .filter(target -> needsRights && !newTarget.equals(Optional.of(target)))
         .map(_ ->
             "workers whose ACLs cover only the target of '%1$s' can then no longer fetch the schemas of subjects such as '%1$s-value'; if unfinished jobs use them, allow the workers to describe '%1$s'"
                 .formatted(name));

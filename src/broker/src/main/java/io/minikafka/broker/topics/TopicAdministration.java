@@ -103,7 +103,9 @@ public final class TopicAdministration {
   }
 
   public ScheduleWarnings scheduleWarnings(Caller caller) {
-    return new ScheduleWarnings(topics, wallClock, this::scheduleStatus, accessOf(caller));
+    boolean isSecured = !caller.principal().equals(Caller.ANONYMOUS);
+    return new ScheduleWarnings(
+        topics, wallClock, this::scheduleStatus, accessOf(caller), isSecured);
   }
 
   /** Empty unless the topic is a schedule. */

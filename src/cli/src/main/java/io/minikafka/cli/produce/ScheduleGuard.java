@@ -76,7 +76,7 @@ final class ScheduleGuard {
         && record.value().isPresent()
         && record.key().filter(key -> key.length == 0).isPresent()) {
       throw new IOException(
-          "the key is empty, so jobs in the schedule %s would replace each other; give each job its own key, or none"
+          "the key is empty, so jobs in the schedule %s would replace each other; give each job its own key"
               .formatted(topic));
     }
     // An empty line looks like a cancellation, but it would replace the job with one that is due.

@@ -27,11 +27,7 @@ record NewJob(
     Request request, RecordServiceProduceRequest produce, Optional<FoundRecord> original) {
   /** What the visitor may not have meant. Call it only for a valid record. */
   List<String> warnings() {
-    ByteString key = key();
-    if (key.isEmpty() && !isCancellation()) {
-      throw Request.invalid("A job needs a key that is not empty, or jobs replace each other.");
-    }
-    return Stream.concat(replacement(key).stream(), unexpectedRun().stream()).toList();
+    return Stream.concat(replacement().stream(), unexpectedRun().stream()).toList();
   }
 
   String notice() {
@@ -64,12 +60,12 @@ record NewJob(
     return SchemaServiceGrpc.newBlockingStub(request.admin()).encode(encode.build()).getEncoded(0);
   }
 
-  private Optional<String> replacement(ByteString key) {
+  private Optional<String> replacement() {
     if (!request.may(READ, TOPIC, produce.getTopic())) {
       return Optional.empty();
     }
     var lookup = ScheduleServiceDescribeJobsRequest.newBuilder().setTopic(produce.getTopic());
-    JobStatus other = JobStates.lookUp(request, lookup.addKeys(key));
+    JobStatus other = JobStates.lookUp(request, lookup.addKeys(key()));
     String effect = isCancellation() ? "This cancels" : "This replaces";
     return switch (other.getState()) {
       case JOB_STATE_WAITING ->
