@@ -407,6 +407,12 @@ public final class Coordinator {
     }
 
     @Override
+    public void onFlushed() {
+      pauses.check();
+      mailbox.handleOrPost(new CoordinatorEvent.Flushed(), runner::onlyWorkersWait);
+    }
+
+    @Override
     public void publish(GroupNews news) {
       listener.accept(news);
     }

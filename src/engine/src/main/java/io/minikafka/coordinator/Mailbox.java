@@ -1,10 +1,13 @@
 package io.minikafka.coordinator;
 
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -50,13 +53,13 @@ final class Mailbox<E> {
 
   /** The events that were queued when the round began. Valid until the handler ends the round. */
   static final class Events<E> {
-    private final Mailbox<E> from;
+    private final Queue<Posted<E>> from;
     private int left;
     private int taken;
 
-    private Events(Mailbox<E> from) {
+    private Events(Queue<Posted<E>> from, int count) {
       this.from = from;
-      this.left = from.pending.get();
+      this.left = count;
     }
 
     /** The next event; null if none is left. */
@@ -66,7 +69,7 @@ final class Mailbox<E> {
       }
       left--;
       taken++;
-      return from.events.remove();
+      return from.remove();
     }
   }
 
@@ -86,6 +89,26 @@ final class Mailbox<E> {
     }
   }
 
+  /**
+   * Handles an event on this thread if the mailbox is idle, which saves waking the worker.
+   * Otherwise posts it.
+   *
+   * @param isQuick whether the handler will not block. It runs like a round, so it may read the
+   *     handler's state.
+   */
+  void handleOrPost(E event, BooleanSupplier isQuick) {
+    var posted = new Posted<>(event, nanoTime.getAsLong());
+    if (!pending.compareAndSet(0, 1)) {
+      post(event);
+    } else if (isQuick.getAsBoolean()) {
+      // The queue may already have an event that its thread has not counted yet.
+      handle(new Events<>(new ArrayDeque<>(List.of(posted)), 1));
+    } else {
+      events.add(posted);
+      handOver();
+    }
+  }
+
   /** Returns the number of events queued or being handled. */
   int depth() {
     return pending.get();
@@ -101,7 +124,10 @@ final class Mailbox<E> {
   }
 
   private void handle() {
-    Events<E> queued = new Events<>(this);
+    handle(new Events<>(events, pending.get()));
+  }
+
+  private void handle(Events<E> queued) {
     handler.handle(queued, () -> ended(queued));
   }
 

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,10 @@ final class PendingRounds {
     while (!rounds.isEmpty()) {
       removed.accept(remove());
     }
+  }
+
+  boolean all(Predicate<Round> test) {
+    return rounds.stream().allMatch(test);
   }
 
   boolean isEmpty() {

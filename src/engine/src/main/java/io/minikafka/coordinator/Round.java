@@ -2,6 +2,7 @@ package io.minikafka.coordinator;
 
 import io.minikafka.group.result.Answer;
 import io.minikafka.group.result.GroupNews;
+import io.minikafka.group.share.ShareResponse;
 import io.minikafka.transaction.PartitionTask;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -65,6 +66,18 @@ final class Round {
 
   boolean hasFailed() {
     return flushed.getNow(Optional.empty()).isPresent();
+  }
+
+  /** Whether this round has no other effects than the responses to fetches and receipts. */
+  boolean onlyAnswersWorkers() {
+    return !hasFailed()
+        && news.isEmpty()
+        && tasks.isEmpty()
+        && queries.isEmpty()
+        && answers.stream()
+            .map(Answer::result)
+            .allMatch(one ->
+                one instanceof ShareResponse.Fetched || one instanceof ShareResponse.Settled);
   }
 
   /** Whether nothing in this round has to wait for an fsync. */

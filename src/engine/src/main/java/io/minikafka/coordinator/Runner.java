@@ -92,6 +92,9 @@ final class Runner implements Mailbox.Handler<CoordinatorEvent> {
   interface Outbox {
     void post(CoordinatorEvent event);
 
+    /** Starts a round that releases the durable rounds, possibly on this thread. */
+    void onFlushed();
+
     void publish(GroupNews news);
 
     /** Reports that a load attempt has ended, successfully or not. */
@@ -136,6 +139,14 @@ final class Runner implements Mailbox.Handler<CoordinatorEvent> {
     if (!topicsChangeQueued.getAndSet(true)) {
       outbox.post(new CoordinatorEvent.TopicsChanged());
     }
+  }
+
+  /**
+   * Whether releasing the pending rounds only responds to share groups' workers, which is quick
+   * enough for a flush thread. No other round may be running.
+   */
+  boolean onlyWorkersWait() {
+    return pending.all(Round::onlyAnswersWorkers);
   }
 
   /** Must be called before the stop event is posted and before the offsets log is closed. */
@@ -386,7 +397,7 @@ final class Runner implements Mailbox.Handler<CoordinatorEvent> {
     }
     try {
       if (round.bytes > 0) {
-        var _ = round.flushed.thenRun(() -> outbox.post(new CoordinatorEvent.Flushed()));
+        var _ = round.flushed.thenRun(outbox::onFlushed);
       }
       round.queries.replaceAll(query -> query.evaluated(groups));
     } finally {

@@ -47,6 +47,21 @@ class MailboxTest {
   }
 
   @Test
+  void onlyAnIdleMailboxHandlesAnEventOnThePostingThread() {
+    mailbox.handleOrPost("a", () -> true);
+    mailbox.handleOrPost("b", () -> true);
+    assertEquals(List.of("a@0"), bursts);
+    assertEquals(0, worker.waiting());
+    ends.removeFirst().run();
+    worker.runAll();
+    ends.removeFirst().run();
+    mailbox.handleOrPost("slow", () -> false);
+    assertEquals(List.of("a@0", "b@0"), bursts);
+    worker.runAll();
+    assertEquals("slow@0", bursts.getLast());
+  }
+
+  @Test
   void eventsPostedDuringABurstWaitForItsEnd() {
     mailbox.post("a");
     worker.runAll();
