@@ -48,7 +48,7 @@ final class SegmentWriteBack {
   private long nextWriteNanos;
   private long windowStartNanos;
   private long windowBytes;
-  private long previousWindowBytes = LIGHT_TRAFFIC_BYTES;
+  private long previousWindowBytes;
   private volatile boolean writing;
 
   SegmentWriteBack(LogContext context) {

@@ -84,7 +84,7 @@ class JournalTest {
   void largerWritesUseTheJournalWhileManyFsyncsWait(int bytes, int ownFsyncs) throws IOException {
     reopenWithLargeFiles(20);
     f.bench.forcers.hold();
-    for (int i = 0; i < f.logs.size(); i++) {
+    for (int i = 0; i < Math.min(40, f.logs.size()); i++) {
       f.append(i, "x".repeat(bytes));
     }
     f.bench.forcers.release();
@@ -95,9 +95,19 @@ class JournalTest {
   }
 
   private void appendToAll(int bytes) throws IOException {
-    for (int i = 0; i < f.logs.size(); i++) {
+    for (int i = 0; i < Math.min(40, f.logs.size()); i++) {
       f.append(i, "x".repeat(bytes));
     }
+  }
+
+  /** The traffic goes to further logs than the 40 of {@link #appendToAll}. */
+  private void reopenAfterHeavyTraffic() throws IOException {
+    reopenWithLargeFiles(50);
+    for (int i = 0; i < 180; i++) {
+      f.append(40 + i % 10, "x".repeat(30_000));
+    }
+    commitAfterMs(1000);
+    f.bench.disk.writeBacks.clear();
   }
 
   private void commitAfterMs(long ms) throws IOException {
@@ -108,7 +118,7 @@ class JournalTest {
 
   @Test
   void segmentsThatGrowTogetherAreWrittenBackInTurnAndWithoutFsyncs() throws IOException {
-    reopenWithLargeFiles(40);
+    reopenAfterHeavyTraffic();
     appendToAll(10_000);
     commitAfterMs(1000);
     assertEquals(List.of(), f.bench.disk.writeBacks, "no block is complete");
@@ -129,7 +139,7 @@ class JournalTest {
 
   @Test
   void aSlowDiskGetsOneWriteBackForFourCommits() throws IOException {
-    reopenWithLargeFiles(40);
+    reopenAfterHeavyTraffic();
     f.bench.disk.fault =
         (action, path) -> {
           if (action.equals("force") && path.equals(LogFiles.journal(DATA, 0))) {
@@ -187,10 +197,12 @@ class JournalTest {
   }
 
   @Test
-  void writeBackResumesAsSoonAsTrafficIsHeavy() throws IOException {
+  void writeBackBeginsAsSoonAsTrafficIsHeavy() throws IOException {
     reopenWithLargeFiles(40);
-    commitAfterMs(10_000);
-    for (int i = 0; i < 5; i++) {
+    appendToAll(30_000);
+    commitAfterMs(1000);
+    assertEquals(List.of(), f.bench.disk.writeBacks, "a start with light traffic");
+    for (int i = 0; i < 4; i++) {
       appendToAll(30_000);
     }
     commitAfterMs(0);
