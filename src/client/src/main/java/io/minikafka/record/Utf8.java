@@ -4,6 +4,8 @@ import java.nio.ByteBuffer;
 
 /** Validates UTF-8 without creating a string. Thread-safe. */
 public final class Utf8 {
+  private static final long NON_ASCII_BITS = 0x8080808080808080L;
+
   private Utf8() {}
 
   /**
@@ -13,6 +15,10 @@ public final class Utf8 {
   public static boolean isWellFormed(ByteBuffer in, int from, int to) {
     int at = from;
     while (at < to) {
+      if (to - at >= Long.BYTES && (in.getLong(at) & NON_ASCII_BITS) == 0) {
+        at += Long.BYTES;
+        continue;
+      }
       int first = in.get(at++);
       if (first >= 0) {
         continue;

@@ -19,6 +19,7 @@ public final class Units {
               .replace("#", NUMBER));
   private static final long[] UNIT_MS = {86_400_000, 3_600_000, 60_000, 1_000, 1};
   private static final String[] UNIT_NAMES = {"d", "h", "m", "s", "ms"};
+  private static final Pattern MONTHS = Pattern.compile(NUMBER + "M");
   private static final Pattern SIZE = Pattern.compile(NUMBER + "(?:b|([kmgtpe])(b|ib?))");
 
   private static final Pattern GROUPED = Pattern.compile("[-+]?[1-9]\\d{0,2}(?:,\\d{3}){1,6}");
@@ -57,7 +58,7 @@ public final class Units {
             .filter(duration -> !duration.isNegative());
       }
       Matcher parts = DURATION.matcher(lower);
-      if (lower.isEmpty() || !parts.matches() || text.strip().matches(NUMBER + "M")) {
+      if (lower.isEmpty() || !parts.matches() || MONTHS.matcher(text.strip()).matches()) {
         return Optional.empty();
       }
       long ms = 0;

@@ -1,5 +1,6 @@
 package io.minikafka.monitoring;
 
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.minikafka.frontend.jobs.JobObserver;
@@ -15,6 +16,9 @@ public final class JobMeters implements JobObserver {
   /** By route. Registering a histogram again would allocate its buckets' configuration. */
   private final Map<String, Timer> timers = new ConcurrentHashMap<>();
 
+  /** By route and status. */
+  private final Map<String, Counter> counters = new ConcurrentHashMap<>();
+
   public JobMeters(MeterRegistry registry) {
     this.registry = registry;
     this.meters = new Meters(registry);
@@ -25,7 +29,10 @@ public final class JobMeters implements JobObserver {
     Timer.Sample started = Timer.start(registry);
     return status -> {
       started.stop(timers.computeIfAbsent(route, _ -> meters.timer(MeterNames.JOB_REQUEST, route)));
-      meters.counter(MeterNames.JOB_RESPONSES, route, Integer.toString(status)).increment();
+      counters
+          .computeIfAbsent(
+              route + status, _ -> meters.counter(MeterNames.JOB_RESPONSES, route, "" + status))
+          .increment();
     };
   }
 }

@@ -148,6 +148,15 @@ public final class RecordAppender {
     return this;
   }
 
+  /**
+   * Encodes the records in this zeroed memory, which the caller keeps until the append ends. Each
+   * takes the size of a batch of its own, and several take as much again when they are joined.
+   */
+  public RecordAppender using(SegmentAllocator lent) {
+    memory = lent;
+    return this;
+  }
+
   public Topic topic() {
     return topic;
   }
@@ -171,11 +180,6 @@ public final class RecordAppender {
 
   /** Adds a record, or returns why it is left out. Records without a key share one partition. */
   public Optional<Refusal> add(RawRecord record) {
-    return add(record, record.toBatch(memory));
-  }
-
-  /** Adds a record that the caller has encoded, in memory that it keeps until the append ends. */
-  public Optional<Refusal> add(RawRecord record, BatchCheck encoded) {
     if (isJobWithEmptyKey(record)) {
       return Optional.of(
           Refusal.invalid(
@@ -184,7 +188,7 @@ public final class RecordAppender {
                   .formatted(topic.name())));
     }
     return switch (place(record)) {
-      case Result.Done<Integer>(Integer partition) -> add(partition, encoded);
+      case Result.Done<Integer>(Integer partition) -> add(partition, record);
       case Result.Refused<Integer>(Refusal why) -> Optional.of(why);
     };
   }

@@ -17,6 +17,8 @@ public final class AllowedHosts {
       Pattern.compile(
           "[\\w-]+|[\\d.]+|\\[?[\\da-f.]*:[\\da-f:.]+]?|.+\\.(localhost|internal|svc|cluster\\.local)");
 
+  private static final Pattern PORT = Pattern.compile(":\\d+$");
+
   private final Set<String> hosts = new HashSet<>();
 
   /**
@@ -58,6 +60,6 @@ public final class AllowedHosts {
   }
 
   private static String withoutPort(String authority) {
-    return authority.replaceFirst(":\\d+$", "").toLowerCase(Locale.ROOT);
+    return PORT.matcher(authority).replaceFirst("").toLowerCase(Locale.ROOT);
   }
 }

@@ -14,7 +14,12 @@ public final class JobPaths {
   private JobPaths() {}
 
   public static boolean contains(String path) {
-    return PREFIXES.stream().anyMatch(path::startsWith);
+    for (String prefix : PREFIXES) {
+      if (path.startsWith(prefix)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Responds with an error, and discards the body so that the connection stays usable. */

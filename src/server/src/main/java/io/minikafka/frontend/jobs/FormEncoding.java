@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.minikafka.codec.Bytes;
 import io.minikafka.record.Header;
+import io.minikafka.record.Utf8;
 import io.minikafka.result.Echo;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,14 +23,17 @@ final class FormEncoding {
 
   /** A pair without {@code =} has no value. Names must be UTF-8. */
   static List<Header> decodePairs(String form) {
-    return Arrays.stream(form.split("&", -1))
-        .filter(pair -> !pair.isEmpty())
-        .map(pair -> pair.split("=", 2))
-        .map(pair ->
-            new Header(
-                decodeText(pair[0]),
-                pair.length == 1 ? Optional.empty() : Optional.of(Bytes.of(decode(pair[1])))))
-        .toList();
+    List<Header> pairs = new ArrayList<>();
+    for (String pair : form.split("&", -1)) {
+      int equals = pair.indexOf('=');
+      if (equals >= 0) {
+        Bytes value = Bytes.of(decode(pair.substring(equals + 1)));
+        pairs.add(new Header(decodeText(pair.substring(0, equals)), Optional.of(value)));
+      } else if (!pair.isEmpty()) {
+        pairs.add(new Header(decodeText(pair), Optional.empty()));
+      }
+    }
+    return pairs;
   }
 
   /** In a path, a plus sign is not a space. */
@@ -39,11 +42,11 @@ final class FormEncoding {
   }
 
   private static String decodeText(String encoded) {
-    try {
-      return UTF_8.newDecoder().decode(ByteBuffer.wrap(decode(encoded))).toString();
-    } catch (CharacterCodingException e) {
+    byte[] bytes = decode(encoded);
+    if (!Utf8.isWellFormed(ByteBuffer.wrap(bytes), 0, bytes.length)) {
       throw JobError.badRequest("The name '%s' is not UTF-8".formatted(Echo.of(encoded)));
     }
+    return new String(bytes, UTF_8);
   }
 
   private static byte[] decode(String encoded) {

@@ -3,6 +3,7 @@ package io.minikafka.frontend.jobs;
 import static io.minikafka.frontend.jobs.ResponseWriter.copy;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.minikafka.broker.jobs.Job;
 import io.minikafka.broker.jobs.JobBytes;
 import io.minikafka.broker.jobs.Jobs;
@@ -17,7 +18,6 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Deque;
-import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.function.Consumer;
 
@@ -30,16 +30,14 @@ final class JobsJson implements ResponseWriter.Body {
   /** A multiple of 3, so that the base64 of the slices can be concatenated. */
   private static final int SLICE_BYTES = 1536;
 
-  /** JSON's escapes for the ASCII characters; null if there is none. */
-  private static final String[] ESCAPES = new String[128];
+  /** JSON's escape for each unsigned byte; null if it needs none. */
+  private static final byte[][] ESCAPES = new byte[256][];
 
   static {
-    for (int c = 0; c < ' '; c++) {
-      ESCAPES[c] = "\\u00" + HexFormat.of().toHexDigits((byte) c);
+    for (char c = 0; c <= '\\'; c++) {
+      byte[] escaped = JsonStringEncoder.getInstance().quoteAsUTF8(String.valueOf(c));
+      ESCAPES[c] = escaped.length > 1 ? escaped : null;
     }
-    ESCAPES['\n'] = "\\n";
-    ESCAPES['"'] = "\\\"";
-    ESCAPES['\\'] = "\\\\";
   }
 
   /**
@@ -195,9 +193,10 @@ final class JobsJson implements ResponseWriter.Body {
   private void escape(byte[] utf8) {
     int from = 0;
     for (int i = 0; i < utf8.length; i++) {
-      if (utf8[i] >= 0 && ESCAPES[utf8[i]] != null) {
+      byte[] escaped = ESCAPES[utf8[i] & 0xff];
+      if (escaped != null) {
         write(utf8, from, i);
-        write(ESCAPES[utf8[i]]);
+        write(escaped, 0, escaped.length);
         from = i + 1;
       }
     }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.minikafka.codec.Bytes;
 import io.minikafka.record.Header;
 import io.minikafka.result.Echo;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,7 +32,7 @@ final class Parameters {
     if (values.size() > 1) {
       throw JobError.badRequest("The parameter '%s' is repeated".formatted(name));
     }
-    return values.stream().findFirst();
+    return values.isEmpty() ? Optional.empty() : Optional.of(values.getFirst());
   }
 
   /** Refuses a repeated parameter. */
@@ -44,10 +45,13 @@ final class Parameters {
   }
 
   private List<Bytes> values(String name) {
-    return pairs.stream()
-        .filter(pair -> pair.key().equals(name))
-        .map(pair -> pair.value().orElse(Bytes.EMPTY))
-        .toList();
+    List<Bytes> values = new ArrayList<>();
+    for (Header pair : pairs) {
+      if (pair.key().equals(name)) {
+        values.add(pair.value().orElse(Bytes.EMPTY));
+      }
+    }
+    return values;
   }
 
   private static String utf8(Bytes bytes) {

@@ -16,7 +16,6 @@ import io.minikafka.security.acl.ResourceType;
 import io.minikafka.security.quota.Throttle;
 import io.minikafka.text.Times;
 import io.minikafka.topic.Topic;
-import java.lang.foreign.SegmentAllocator;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -145,20 +144,17 @@ final class SendHandler {
     }
     call.checkLease();
     long bytes = records.stream().mapToLong(one -> BatchMarker.BYTES + one.entryBytes()).sum();
-    // Several records are encoded one by one, and then joined.
     body.replaceWithRecords(
         Math.toIntExact(records.size() > 1 ? 2 * bytes : bytes),
-        memory -> addAll(call, appender, records, memory));
+        memory -> addAll(call, appender.using(memory), records));
     var outcomes = appender.append(Durability.FLUSHED);
     body.keepUntil(outcomes);
     call.await(outcomes, all -> respond(call, all));
   }
 
-  private static void addAll(
-      JobCall call, RecordAppender appender, List<RawRecord> records, SegmentAllocator memory) {
+  private static void addAll(JobCall call, RecordAppender appender, List<RawRecord> records) {
     for (int i = 0; i < records.size(); i++) {
-      Optional<JobError> error =
-          appender.add(records.get(i), records.get(i).toBatch(memory)).map(JobError::of);
+      Optional<JobError> error = appender.add(records.get(i)).map(JobError::of);
       if (error.isPresent()) {
         throw call.route() == JobRoute.BATCH ? error.get().inJob(i) : error.get();
       }
