@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
@@ -40,10 +41,16 @@ final class TrainCommand implements Callable<Integer> {
       description = "Also send Kafka traffic to this broker.")
   String kafka = "";
 
+  @Option(
+      names = "--jobs",
+      paramLabel = "URL",
+      description = "Also send and work off jobs at this HTTP port.")
+  String jobs = "";
+
   @Spec CommandSpec spec = CommandSpec.create();
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException, ExecutionException {
     for (String line : Files.readAllLines(file)) {
       int code = run(line.split(" "));
       if (code != CommandLine.ExitCode.OK) {
@@ -52,6 +59,9 @@ final class TrainCommand implements Callable<Integer> {
     }
     if (!kafka.isEmpty()) {
       KafkaTraining.run(kafka);
+    }
+    if (!jobs.isEmpty()) {
+      JobTraining.run(URI.create(jobs));
     }
     for (URI each : asked) {
       try (InputStream answer = each.toURL().openStream()) {
