@@ -3,7 +3,7 @@ info:
   title: minikafka jobs
   version: "1"
   description: >-
-    Sends records and works off jobs. An error has a JSON body with a message, except over HTTP/2 for 431 and a malformed URL.
+    Sends records, works off jobs, and shows queues. An error has a JSON body with a message, except over HTTP/2 for 431 and a malformed URL.
     A request with an Origin header is refused.
 servers:
   - url: http://localhost:8080
@@ -68,7 +68,7 @@ paths:
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/UnknownTopic"}
-        "405": {$ref: "#/components/responses/NotPost"}
+        "405": {$ref: "#/components/responses/OtherMethod"}
         "408": {$ref: "#/components/responses/SlowBody"}
         "409": {$ref: "#/components/responses/OtherHash"}
         "413": {$ref: "#/components/responses/TooLarge"}
@@ -112,7 +112,7 @@ paths:
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/UnknownTopic"}
-        "405": {$ref: "#/components/responses/NotPost"}
+        "405": {$ref: "#/components/responses/OtherMethod"}
         "408": {$ref: "#/components/responses/SlowBody"}
         "409": {$ref: "#/components/responses/OtherHash"}
         "413": {$ref: "#/components/responses/TooLarge"}
@@ -191,7 +191,7 @@ paths:
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/UnknownTopic"}
-        "405": {$ref: "#/components/responses/NotPost"}
+        "405": {$ref: "#/components/responses/OtherMethod"}
         "409": {$ref: "#/components/responses/Conflict"}
         "414": {$ref: "#/components/responses/LongUrl"}
         "429": {$ref: "#/components/responses/TooMany"}
@@ -252,7 +252,7 @@ paths:
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/UnknownTopic"}
-        "405": {$ref: "#/components/responses/NotPost"}
+        "405": {$ref: "#/components/responses/OtherMethod"}
         "408": {$ref: "#/components/responses/SlowBody"}
         "409": {$ref: "#/components/responses/Conflict"}
         "413": {$ref: "#/components/responses/TooLarge"}
@@ -272,7 +272,7 @@ paths:
         "400": {$ref: "#/components/responses/Invalid"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
-        "405": {$ref: "#/components/responses/NotPost"}
+        "405": {$ref: "#/components/responses/OtherMethod"}
         "410": {$ref: "#/components/responses/Gone"}
         "414": {$ref: "#/components/responses/LongUrl"}
         "429": {$ref: "#/components/responses/TooMany"}
@@ -291,7 +291,7 @@ paths:
         "400": {$ref: "#/components/responses/Invalid"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
-        "405": {$ref: "#/components/responses/NotPost"}
+        "405": {$ref: "#/components/responses/OtherMethod"}
         "410": {$ref: "#/components/responses/Gone"}
         "414": {$ref: "#/components/responses/LongUrl"}
         "429": {$ref: "#/components/responses/TooMany"}
@@ -310,7 +310,7 @@ paths:
         "400": {$ref: "#/components/responses/Invalid"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
-        "405": {$ref: "#/components/responses/NotPost"}
+        "405": {$ref: "#/components/responses/OtherMethod"}
         "410": {$ref: "#/components/responses/Gone"}
         "414": {$ref: "#/components/responses/LongUrl"}
         "429": {$ref: "#/components/responses/TooMany"}
@@ -328,7 +328,7 @@ paths:
         "400": {$ref: "#/components/responses/Invalid"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
-        "405": {$ref: "#/components/responses/NotPost"}
+        "405": {$ref: "#/components/responses/OtherMethod"}
         "409": {$ref: "#/components/responses/Conflict"}
         "410": {$ref: "#/components/responses/Gone"}
         "414": {$ref: "#/components/responses/LongUrl"}
@@ -347,8 +347,83 @@ paths:
         "400": {$ref: "#/components/responses/Invalid"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
-        "405": {$ref: "#/components/responses/NotPost"}
+        "405": {$ref: "#/components/responses/OtherMethod"}
         "410": {$ref: "#/components/responses/Gone"}
+        "414": {$ref: "#/components/responses/LongUrl"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "431": {$ref: "#/components/responses/LargeHeaders"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/groups/{group}:
+    get:
+      operationId: counts
+      summary: Count a queue's jobs, such as for an autoscaler
+      description: Needs describe on the group. It covers the topics that the user may describe.
+      parameters:
+        - {name: group, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: The sum of the topics.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Counts"
+                required: [paused, hasWorkers, topics]
+                properties:
+                  paused: {type: boolean}
+                  pausedAt: {$ref: "#/components/schemas/Time"}
+                  hasWorkers: {type: boolean}
+                  topics: {type: object, additionalProperties: {$ref: "#/components/schemas/Counts"}}
+        "400": {$ref: "#/components/responses/Invalid"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/UnknownGroup"}
+        "405": {$ref: "#/components/responses/OtherMethod"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "414": {$ref: "#/components/responses/LongUrl"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "431": {$ref: "#/components/responses/LargeHeaders"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/groups/{group}/jobs:
+    get:
+      operationId: jobs
+      summary: List up to 100 jobs, with their states and last errors
+      description: >-
+        Needs read on the group, and leaves out the topics that the user may not read.
+        Running jobs come first, then retrying, failed and waiting ones. A job whose state changes meanwhile can be missed or repeated.
+      parameters:
+        - {name: group, in: path, required: true, schema: {type: string}}
+        - name: state
+          in: query
+          description: Finished needs a key.
+          schema: {$ref: "#/components/schemas/State"}
+        - name: key
+          in: query
+          description: Searches the topics for this whole key, of up to 4,096 bytes of text. Each partition's newest job comes first.
+          schema: {type: string}
+        - name: cursor
+          in: query
+          description: The cursor of the previous page, with the same state and key.
+          schema: {type: string}
+      responses:
+        "200":
+          description: A page. It can be short or empty although it has a cursor.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [jobs]
+                properties:
+                  jobs: {type: array, items: {$ref: "#/components/schemas/ListedJob"}}
+                  cursor: {description: Absent on the last page., type: string}
+                  notes: {description: "What was left out, or why the key has no job.", type: array, items: {type: string}}
+        "400": {$ref: "#/components/responses/Invalid"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/UnknownGroup"}
+        "405": {$ref: "#/components/responses/OtherMethod"}
+        "409": {$ref: "#/components/responses/Conflict"}
         "414": {$ref: "#/components/responses/LongUrl"}
         "429": {$ref: "#/components/responses/TooMany"}
         "431": {$ref: "#/components/responses/LargeHeaders"}
@@ -435,6 +510,41 @@ components:
               keyBase64: {description: Only a Kafka client can store a name that is not UTF-8., type: string, contentEncoding: base64}
               value: {type: [string, "null"]}
               valueBase64: {type: string, contentEncoding: base64}
+    Time: {description: Milliseconds since 1970., type: integer, format: int64}
+    State: {type: string, enum: [waiting, running, retrying, failed, finished]}
+    Counts:
+      type: object
+      required: [waiting, running, retrying, failed, waitingAtMost]
+      properties:
+        waiting: {type: integer, format: int64}
+        running: {type: integer, format: int64}
+        retrying: {type: integer, format: int64}
+        failed: {type: integer, format: int64}
+        waitingAtMost: {description: "Whether waiting is an upper bound, because of transactions or compaction.", type: boolean}
+    ListedJob:
+      description: What the broker does not know is absent, such as the key of a deleted record.
+      type: object
+      required: [topic, partition, offset, state]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        offset: {type: integer, format: int64}
+        state: {$ref: "#/components/schemas/State"}
+        timestamp: {$ref: "#/components/schemas/Time"}
+        key: {type: string}
+        keyBase64: {type: string, contentEncoding: base64}
+        keyTruncated: {description: Present if the key has over 256 bytes., type: boolean}
+        attempt: {description: The deliveries so far., type: integer}
+        since: {description: "When it started running, was released, or failed.", $ref: "#/components/schemas/Time"}
+        until: {description: "When its lock ends, or its retry is due.", $ref: "#/components/schemas/Time"}
+        owner: {description: The member that runs it., type: string}
+        failure: {type: string, enum: [rejected, exhausted, deleted]}
+        lastError:
+          type: object
+          properties:
+            text: {type: string}
+            attempt: {type: integer}
+            at: {$ref: "#/components/schemas/Time"}
     Failure:
       description: A receipt, alone or with the reason.
       type: [object, string]
@@ -460,9 +570,12 @@ components:
     UnknownTopic:
       description: The topic does not exist.
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
-    NotPost:
-      description: The method is not POST.
-      headers: {Allow: {schema: {type: string, const: POST}}}
+    UnknownGroup:
+      description: The group does not exist. It is created by its first worker, or by `apply`.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    OtherMethod:
+      description: The route takes another method.
+      headers: {Allow: {schema: {type: string, enum: [GET, POST]}}}
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
     LongUrl:
       description: The request line exceeds 14 KiB in HTTP/1.

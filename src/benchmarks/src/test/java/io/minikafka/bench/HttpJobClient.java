@@ -56,6 +56,16 @@ final class HttpJobClient implements JobClient {
     return header("Minikafka-Receipt");
   }
 
+  /** The offset of the job that was just taken. */
+  long offset() {
+    return Long.parseLong(header("Minikafka-Offset"));
+  }
+
+  /** The action is accept, release or reject. */
+  void settle(String receipt, String action, String error) throws IOException {
+    post("/v1/receipts/" + receipt + "/" + action, error.getBytes(ISO_8859_1));
+  }
+
   private void post(String path, byte[] body) throws IOException {
     byte[] start =
         ("POST "

@@ -24,6 +24,7 @@ import picocli.CommandLine.Command;
       CompareJobs.class,
       HttpJobs.class,
       BusyQueues.class,
+      QueueListings.class,
       CommandCosts.class
     })
 final class KafkaBench {

@@ -57,13 +57,23 @@ final class TrialBroker implements AutoCloseable {
    */
   static TrialBroker start(Setup setup, Path program, Path out)
       throws IOException, InterruptedException {
+    return start(setup, program, out, Optional.empty());
+  }
+
+  /** A plain broker that sizes its memory for a container of 256 MiB. */
+  static TrialBroker startSmall(Path program, Path out) throws IOException, InterruptedException {
+    return start(Setup.PLAIN, program, out, Optional.of("-XX:MaxRAM=256m"));
+  }
+
+  private static TrialBroker start(Setup setup, Path program, Path out, Optional<String> javaOpts)
+      throws IOException, InterruptedException {
     Path directory =
         Files.createTempDirectory(Files.createDirectories(out), "trial-").toAbsolutePath();
     Optional<Security> security =
         setup == Setup.SECURED ? Optional.of(Security.create(directory)) : Optional.empty();
     var trial = new TrialBroker(program.toAbsolutePath(), directory, security);
     try {
-      trial.launch(setup, out.resolve("minikafka.log"));
+      trial.launch(setup, out.resolve("minikafka.log"), javaOpts);
       return trial;
     } catch (IOException | InterruptedException | RuntimeException e) {
       trial.close();
@@ -71,7 +81,8 @@ final class TrialBroker implements AutoCloseable {
     }
   }
 
-  private void launch(Setup setup, Path log) throws IOException, InterruptedException {
+  private void launch(Setup setup, Path log, Optional<String> javaOpts)
+      throws IOException, InterruptedException {
     List<String> words = new ArrayList<>();
     List<String> flags = new ArrayList<>(security.map(Security::serveFlags).orElse(List.of()));
     if (setup == Setup.BUCKET) {
@@ -84,7 +95,7 @@ final class TrialBroker implements AutoCloseable {
       words.addAll(limitedTo(cgroup));
     }
     words.add(program.toString());
-    var command = new OwnBroker.Command(words, flags, Optional.empty());
+    var command = new OwnBroker.Command(words, flags, javaOpts);
     broker = OwnBroker.start(command, directory, log, certificate().map(Certificate::trust));
     if (security.isPresent()) {
       Files.writeString(file("access.yaml"), security.get().accessFile(PREFIX));

@@ -8,6 +8,7 @@ import io.minikafka.broker.groups.TransactionAdministration;
 import io.minikafka.broker.logs.LogAdministration;
 import io.minikafka.broker.offsets.GroupDeletion;
 import io.minikafka.broker.offsets.OffsetResets;
+import io.minikafka.broker.queue.admin.QueueAdministration;
 import io.minikafka.broker.records.RecordAccess;
 import io.minikafka.broker.schedule.admin.ScheduleAdministration;
 import io.minikafka.broker.schema.SchemaCache;
@@ -41,6 +42,7 @@ public record ControlPlane(
     TransactionAdministration transactions,
     OffsetResets resets,
     DeadLetterQueues deadLetters,
+    QueueAdministration queues,
     LogAdministration logs,
     RecordAccess records,
     ScheduleAdministration schedules,

@@ -25,6 +25,7 @@ import io.minikafka.broker.logs.LogAdministration;
 import io.minikafka.broker.logs.Scrubber;
 import io.minikafka.broker.offsets.GroupDeletion;
 import io.minikafka.broker.offsets.OffsetResets;
+import io.minikafka.broker.queue.admin.QueueAdministration;
 import io.minikafka.broker.records.RecordAccess;
 import io.minikafka.broker.schedule.Schedules;
 import io.minikafka.broker.schedule.admin.ScheduleAdministration;
@@ -118,13 +119,23 @@ final class ControlAssembly {
             new ScheduleAdministration.Dependencies(
                 threads.search(), threads.timers(), security.audit()));
     records.useWaitingJobs(jobs::waitingAmong);
+    DeadLetterQueues deadLetters = startDeadLetters();
     return new ControlPlane(
         administration,
         makeInspection(),
         new GroupDeletion(topics, coordinator, security.audit()),
         new TransactionAdministration(topics, coordinator, dependencies.clock(), security.audit()),
         makeResets(),
-        startDeadLetters(),
+        deadLetters,
+        new QueueAdministration(
+            topics,
+            coordinator,
+            deadLetters,
+            records,
+            server.sessions().jobErrors(),
+            security,
+            threads.search(),
+            threads.timers()),
         new LogAdministration(
             topics,
             storage.storedCopies(),

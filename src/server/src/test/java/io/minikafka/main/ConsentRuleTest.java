@@ -39,7 +39,7 @@ class ConsentRuleTest {
       List.of(
           new Row(Decision.NEEDS_YES, "topic delete, log repair, transaction abort, schema delete"),
           new Row(Decision.NEEDS_YES, "group reset, group undo, group redrive"),
-          new Row(Decision.NEEDS_YES, "group delete, group delete-offsets"),
+          new Row(Decision.NEEDS_YES, "group delete, group delete-offsets, group purge"),
           new Row(Decision.NEEDS_YES, "user delete, acl delete"),
           new Row(Decision.NEEDS_YES, "broker resume-retention, upgrade finalize, cluster delete"),
           new Row(Decision.NEEDS_YES, "bucket erase-history, bucket accept-loss, bucket claim"),
@@ -56,6 +56,7 @@ class ConsentRuleTest {
           new Row(Decision.HARMLESS, "produce, consume, log append, log flush, import"),
           new Row(Decision.HARMLESS, "topic create, group alter, schema register, schema alter"),
           new Row(Decision.HARMLESS, "user create, quota set, schedule pause, schedule resume"),
+          new Row(Decision.HARMLESS, "group pause, group resume"),
           // These never overwrite: a topic is renamed, and a file or directory is refused.
           new Row(Decision.HARMLESS, "topic restore, backup create, backup restore"),
           // It replaces the node's copies first.
@@ -70,7 +71,7 @@ class ConsentRuleTest {
           new Row(Decision.HARMLESS, "bench scaling, bench partitions, bench idle, bench tail"),
           new Row(Decision.READ_ONLY, "search, offsets, lag, export, doctor, audit, completion"),
           new Row(Decision.READ_ONLY, "topic list, topic describe, topic points"),
-          new Row(Decision.READ_ONLY, "group list, group describe, group configs"),
+          new Row(Decision.READ_ONLY, "group list, group describe, group configs, group jobs"),
           new Row(Decision.READ_ONLY, "group dead-letters, transaction list, transaction describe"),
           new Row(Decision.READ_ONLY, "schema list, schema describe, schema get, schema configs"),
           new Row(Decision.READ_ONLY, "schema check, log segments, log tail, log dump, log check"),

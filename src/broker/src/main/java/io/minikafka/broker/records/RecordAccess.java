@@ -105,23 +105,51 @@ public final class RecordAccess {
         .flatMap(ranges -> {
           long bytes = SearchMemory.neededBytes(search, ranges.size()) + callerBytes;
           long spare = spareBytes(search, bytes);
-          ShownRecord shown = shown(caller, search.display(), search.topic());
-          return this.<Feed<SearchPage>>admit(
+          return admit(
               search.follow() ? tails : searches,
               caller,
               bytes + spare,
-              release ->
-                  new SearchFeed(
-                      search,
-                      ranges,
-                      shown,
-                      topics,
-                      dependencies.executor,
-                      dependencies.timers,
-                      spare,
-                      release));
+              release -> feed(caller, search, ranges, spare, release));
         })
         .map(feed -> feed.after(audit(caller, search)));
+  }
+
+  private Feed<SearchPage> feed(
+      Caller caller, Search search, List<ScanRange> ranges, long spareBytes, Runnable onClose) {
+    ShownRecord shown = shown(caller, search.display(), search.topic());
+    return new SearchFeed(
+        search,
+        ranges,
+        shown,
+        topics,
+        dependencies.executor,
+        dependencies.timers,
+        spareBytes,
+        onClose);
+  }
+
+  /**
+   * Runs a search with few results to its end, and joins its pages. It is a step of a call that
+   * uses {@link #withMemory}, and audits itself.
+   */
+  public CompletableFuture<Result<SearchPage>> collect(Caller caller, Search search) {
+    return locator
+        .topic(search.topic())
+        .flatMap(topic -> ScanRange.allOf(topic, search))
+        .compose(ranges -> collect(feed(caller, search, ranges, 0, () -> {}), Optional.empty()));
+  }
+
+  private static CompletableFuture<Result<SearchPage>> collect(
+      Feed<SearchPage> feed, Optional<SearchPage> earlier) {
+    return feed.next()
+        .thenCompose(result ->
+            result.compose(next -> {
+              SearchPage page = next.orElseThrow();
+              SearchPage all = earlier.map(page::after).orElse(page);
+              return all.end().isPresent()
+                  ? CompletableFuture.completedFuture(Result.done(all))
+                  : collect(feed, Optional.of(all));
+            }));
   }
 
   /**

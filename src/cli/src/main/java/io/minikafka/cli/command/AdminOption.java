@@ -19,6 +19,7 @@ import io.minikafka.admin.v1.BucketServiceGrpc;
 import io.minikafka.admin.v1.ClusterServiceGrpc;
 import io.minikafka.admin.v1.GroupServiceGrpc;
 import io.minikafka.admin.v1.LogServiceGrpc;
+import io.minikafka.admin.v1.QueueServiceGrpc;
 import io.minikafka.admin.v1.QuotaServiceGrpc;
 import io.minikafka.admin.v1.RecordServiceGrpc;
 import io.minikafka.admin.v1.ScheduleServiceGrpc;
@@ -183,6 +184,11 @@ public final class AdminOption {
   public <T> T schedules(Function<ScheduleServiceGrpc.ScheduleServiceBlockingStub, T> request)
       throws IOException {
     return call(ScheduleServiceGrpc::newBlockingStub, request);
+  }
+
+  public <T> T queues(Function<QueueServiceGrpc.QueueServiceBlockingStub, T> request)
+      throws IOException {
+    return call(QueueServiceGrpc::newBlockingStub, request);
   }
 
   public <T> T schemas(Function<SchemaServiceGrpc.SchemaServiceBlockingStub, T> request)

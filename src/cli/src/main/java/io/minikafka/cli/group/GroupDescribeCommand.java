@@ -24,14 +24,14 @@ import picocli.CommandLine.Mixin;
 
 @Command(
     name = "describe",
-    description = "Show the members, offsets, lag and recent rebalances of groups.",
+    description = "Show the members, offsets, lag and rebalances of groups, and a queue's counts.",
     footer = {
       "",
       "LAG counts unread offsets and LAG-SECONDS is the age of the oldest record. DELETED"
           + " counts offsets deleted before they were read. DELETES-IN is the time, or the"
           + " appended bytes, until retention may delete the oldest unread record. Without a"
           + " committed offset, LAG counts from START. A dash"
-          + " means unknown.",
+          + " means unknown. A queue's counts always cover all its topics.",
       "",
       "Examples:",
       "  minikafka group describe billing",
@@ -113,6 +113,9 @@ final class GroupDescribeCommand extends AdminCommand {
                 orDash(group.getAssignor()),
                 Formats.kind(group.getKind()),
                 group.getProtocolType().isEmpty() ? "" : " (" + group.getProtocolType() + ")"));
+    if (group.hasQueue()) {
+      QueueOutput.print(group.getQueue(), out);
+    }
     if (answer.getMembersCount() > 0) {
       out.println();
       members(answer.getMembersList()).print(out);

@@ -32,7 +32,8 @@ final class GroupJson {
             "totalInFlightRecords",
             group.getTotalInFlightRecords())
         .put("kind", Formats.kind(group.getKind()))
-        .putNonEmpty("protocolType", group.getProtocolType());
+        .putNonEmpty("protocolType", group.getProtocolType())
+        .putIf(group.hasQueue(), "queue", group.getQueue());
   }
 
   static JsonObject described(GroupServiceDescribeResponse answer) {

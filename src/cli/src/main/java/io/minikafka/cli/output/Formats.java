@@ -8,10 +8,12 @@ import io.minikafka.admin.v1.Durability;
 import io.minikafka.admin.v1.GroupKind;
 import io.minikafka.admin.v1.GroupState;
 import io.minikafka.admin.v1.MemberState;
+import io.minikafka.admin.v1.RecordField;
 import io.minikafka.text.Amounts;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HexFormat;
 
 /** Formats the values of the admin API for text and JSON output. Stateless. */
 public final class Formats {
@@ -62,6 +64,22 @@ public final class Formats {
   /** A number, or a dash where there is none. */
   public static Object orDash(boolean known, Object value) {
     return known ? value : "-";
+  }
+
+  /** A key or value: its decoded JSON, its text, or its bytes in hexadecimal. */
+  public static String field(RecordField field) {
+    if (!field.getDecoded().isEmpty()) {
+      return field.getDecoded();
+    }
+    return field.hasData()
+        ? "0x" + HexFormat.of().formatHex(field.getData().toByteArray())
+        : field.getText();
+  }
+
+  public static String shortened(String text, int maxChars) {
+    return text.codePointCount(0, text.length()) > maxChars
+        ? text.substring(0, text.offsetByCodePoints(0, maxChars)) + "…"
+        : text;
   }
 
   public static Instant instant(Timestamp time) {

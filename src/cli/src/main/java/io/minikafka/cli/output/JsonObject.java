@@ -121,13 +121,14 @@ public final class JsonObject {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     try (JsonParser tree = node.traverse()) {
       tree.nextToken();
-      Json.line(
-          line,
+      Json.Body fields =
           json -> {
             while (tree.nextFieldName() != null) {
               json.copyCurrentStructure(tree);
             }
-          });
+          };
+      // JSON itself allows C1 controls, with which a user's text could control a terminal.
+      EscapingOutput.print(line, true, out -> Json.line(out, fields));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -2,12 +2,10 @@ package io.minikafka.cli.schedule;
 
 import io.minikafka.admin.v1.FoundRecord;
 import io.minikafka.admin.v1.JobStatus;
-import io.minikafka.admin.v1.RecordField;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.JsonObject;
 import io.minikafka.cli.output.Table;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.List;
 
 /** The text and JSON of jobs. */
@@ -19,23 +17,13 @@ public final class JobOutput {
   static Table table(List<FoundRecord> jobs) {
     var table = new Table("DUE", "KEY", "OFFSET", "VALUE");
     for (FoundRecord job : jobs) {
-      String value = text(job.getValue());
       table.row(
           time(job.getTimestampMs()),
-          text(job.getKey()),
+          Formats.field(job.getKey()),
           job.getOffset(),
-          value.length() > MAX_VALUE_CHARS ? value.substring(0, MAX_VALUE_CHARS) + "…" : value);
+          Formats.shortened(Formats.field(job.getValue()), MAX_VALUE_CHARS));
     }
     return table;
-  }
-
-  private static String text(RecordField field) {
-    if (!field.getDecoded().isEmpty()) {
-      return field.getDecoded();
-    }
-    return field.hasData()
-        ? "0x" + HexFormat.of().formatHex(field.getData().toByteArray())
-        : field.getText();
   }
 
   /** What has become of a job, as a phrase that follows its key. */

@@ -31,6 +31,10 @@ public record QueueStatus(
     return new QueueStatus(group, kept, pausedAtMs, idleSinceMs, lastFailureMs);
   }
 
+  public boolean hasWorkers() {
+    return topics.stream().anyMatch(Topic::hasWorkers);
+  }
+
   public JobCounts total() {
     return topics.stream().map(Topic::counts).reduce(JobCounts.NONE, JobCounts::plus);
   }

@@ -63,6 +63,10 @@ public final class QueueView {
     return partitions;
   }
 
+  public boolean readsCommitted() {
+    return config.shareReadCommitted();
+  }
+
   public QueueStatus status() {
     Map<String, JobCounts> counts = new TreeMap<>();
     for (PartitionId id : group.offsets.partitions()) {

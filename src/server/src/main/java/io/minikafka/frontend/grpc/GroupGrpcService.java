@@ -27,7 +27,10 @@ import io.minikafka.admin.v1.GroupServiceUpdateConfigRequest;
 import io.minikafka.admin.v1.GroupServiceUpdateConfigResponse;
 import io.minikafka.admin.v1.GroupServiceWatchLagRequest;
 import io.minikafka.admin.v1.GroupServiceWatchLagResponse;
+import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.deadletter.DeadLetterQueues;
+import io.minikafka.broker.offsets.GroupDeletion.Deleted;
+import io.minikafka.caller.Caller;
 import io.minikafka.frontend.grpc.call.Calls;
 import io.minikafka.frontend.grpc.convert.DeadLetterMessages;
 import io.minikafka.frontend.grpc.convert.GroupChangeMessages;
@@ -35,6 +38,7 @@ import io.minikafka.frontend.grpc.convert.GroupMessages;
 import io.minikafka.frontend.grpc.convert.PageToken;
 import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.group.config.GroupConfig;
+import io.minikafka.result.Futures;
 import io.minikafka.result.Result;
 import io.minikafka.security.acl.Access;
 import io.quarkus.grpc.GrpcService;
@@ -113,14 +117,7 @@ public class GroupGrpcService implements GroupService {
 
   private Uni<GroupServiceDeleteResponse> delete(GroupServiceDeleteRequest request, Access access) {
     return calls.ask(
-        (controls, caller) ->
-            controls
-                .deletions()
-                .group(
-                    caller,
-                    request.getGroup(),
-                    request.getExpectedOffsetsDigest(),
-                    request.getValidateOnly()),
+        (controls, caller) -> deleteWithJobs(controls, caller, request),
         deleted ->
             GroupServiceDeleteResponse.newBuilder()
                 .setOffsetsDigest(deleted.digest())
@@ -131,6 +128,29 @@ public class GroupGrpcService implements GroupService {
                             .filter(one -> access.seesTopic(one.topic()))
                             .toList()))
                 .build());
+  }
+
+  /** The first warning says what happens to a queue's jobs. */
+  private static CompletableFuture<Result<Deleted>> deleteWithJobs(
+      ControlPlane controls, Caller caller, GroupServiceDeleteRequest request) {
+    String group = request.getGroup();
+    return controls
+        .queues()
+        .deletionWarning(caller, group)
+        .thenCompose(jobs ->
+            Futures.map(
+                controls
+                    .deletions()
+                    .group(
+                        caller,
+                        group,
+                        request.getExpectedOffsetsDigest(),
+                        request.getValidateOnly()),
+                done ->
+                    new Deleted(
+                        done.offsets(),
+                        done.digest(),
+                        Stream.concat(jobs.stream(), done.warnings().stream()).toList())));
   }
 
   @Override

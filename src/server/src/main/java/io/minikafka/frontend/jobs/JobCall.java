@@ -3,6 +3,7 @@ package io.minikafka.frontend.jobs;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.jobs.JobQueues;
+import io.minikafka.broker.queue.admin.QueueAdministration;
 import io.minikafka.broker.records.RecordAccess;
 import io.minikafka.caller.Caller;
 import io.minikafka.frontend.http.BrokerAccess;
@@ -16,7 +17,6 @@ import io.minikafka.result.Refusal;
 import io.minikafka.security.acl.Operation;
 import io.minikafka.security.acl.ResourceType;
 import io.minikafka.security.quota.Throttle;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Objects;
@@ -56,9 +56,9 @@ final class JobCall extends HttpCall<JobError> {
     if (request().headers().contains("origin")) {
       throw new JobError(403, "Web pages cannot use this route: the request has an Origin header");
     }
-    if (!request().method().equals(HttpMethod.POST)) {
-      response().putHeader("Allow", "POST");
-      throw new JobError(405, "This route takes only POST");
+    if (!request().method().equals(route.method())) {
+      response().putHeader("Allow", route.method().name());
+      throw new JobError(405, "This route takes only " + route.method());
     }
     ControlPlane controls = controls();
     server = broker.dataServer().orElseThrow();
@@ -104,6 +104,10 @@ final class JobCall extends HttpCall<JobError> {
 
   JobQueues queues() {
     return new JobQueues(Objects.requireNonNull(server).sessions());
+  }
+
+  QueueAdministration administration() {
+    return controls().queues();
   }
 
   RecordAccess records() {

@@ -1,12 +1,13 @@
 package io.minikafka.frontend.jobs;
 
+import io.vertx.core.http.HttpMethod;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** The routes, which all take POST, with their query parameters. */
+/** The routes, with their query parameters. */
 @SuppressWarnings("ImmutableEnumChecker") // The lists are unmodifiable.
 enum JobRoute {
   SEND("/v1/topics/{topic}/records", "key", "at", "null", "header"),
@@ -17,7 +18,9 @@ enum JobRoute {
   RELEASE("/v1/receipts/{receipt}/release"),
   REJECT("/v1/receipts/{receipt}/reject"),
   RENEW("/v1/receipts/{receipt}/renew"),
-  RETURN("/v1/receipts/{receipt}/return");
+  RETURN("/v1/receipts/{receipt}/return"),
+  COUNTS("/v1/groups/{group}"),
+  JOBS("/v1/groups/{group}/jobs", "state", "key", "cursor");
 
   private final List<String> template;
   private final List<String> parameters;
@@ -48,10 +51,14 @@ enum JobRoute {
     return List.of(path.split("/", -1));
   }
 
+  HttpMethod method() {
+    return this == COUNTS || this == JOBS ? HttpMethod.GET : HttpMethod.POST;
+  }
+
   boolean readsBody() {
     return switch (this) {
       case SEND, BATCH, WORK, RELEASE, REJECT -> true;
-      case NEXT, ACCEPT, RENEW, RETURN -> false;
+      case NEXT, ACCEPT, RENEW, RETURN, COUNTS, JOBS -> false;
     };
   }
 

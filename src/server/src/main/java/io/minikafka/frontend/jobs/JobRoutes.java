@@ -81,8 +81,9 @@ public final class JobRoutes {
   private void handle(JobCall call, JobPlaces.Place place) {
     place.take(
         switch (call.route()) {
-          case SEND, BATCH -> Priority.SENDER;
-          case NEXT -> Priority.WORKER;
+          case SEND, BATCH, JOBS -> Priority.SENDER;
+          // An autoscaler needs the counts most during a flood of jobs.
+          case NEXT, COUNTS -> Priority.WORKER;
           case WORK -> WorkHandler.maySettle(call) ? Priority.RECEIPT : Priority.WORKER;
           case ACCEPT, RELEASE, REJECT, RENEW, RETURN -> Priority.RECEIPT;
         });
@@ -96,6 +97,8 @@ public final class JobRoutes {
       case REJECT -> ReceiptHandler.handle(call, Action.REJECT);
       case RENEW -> ReceiptHandler.handle(call, Action.RENEW);
       case RETURN -> ReceiptHandler.handle(call, Action.RETURN);
+      case COUNTS -> QueueHandler.describe(call);
+      case JOBS -> QueueHandler.listJobs(call);
     }
   }
 }

@@ -70,6 +70,7 @@ class AuditTest extends GroupChangesBench {
           "BackupService",
           "BucketService",
           "ClusterService",
+          "QueueService",
           "QuotaService",
           "ScheduleService",
           "TransactionService",

@@ -24,6 +24,8 @@ import io.minikafka.broker.groups.TransactionAdministration;
 import io.minikafka.broker.logs.LogAdministration;
 import io.minikafka.broker.offsets.GroupDeletion;
 import io.minikafka.broker.offsets.OffsetResets;
+import io.minikafka.broker.queue.JobErrors;
+import io.minikafka.broker.queue.admin.QueueAdministration;
 import io.minikafka.broker.records.RecordAccess;
 import io.minikafka.broker.schedule.Schedules;
 import io.minikafka.broker.schedule.admin.ScheduleAdministration;
@@ -228,6 +230,18 @@ public class FakeBroker implements BrokerAccess {
             topics,
             new RecordAccess.Dependencies(
                 worker, timers, logClock, () -> 1 << 20, Optional.empty(), Audit.OFF));
+    var deadLetters =
+        new DeadLetterQueues(
+            coordinator,
+            new DeadLetterTopics(
+                topics,
+                new TopicAdministration(
+                    topics, worker, logClock, true, Audit.OFF, _ -> Access.UNRESTRICTED),
+                TestSecurity.disabled(timers),
+                "dlq.",
+                false),
+            worker,
+            () -> now);
     stopping = new StopSignal();
     state =
         new State.Serving(
@@ -245,17 +259,16 @@ public class FakeBroker implements BrokerAccess {
                     () -> now,
                     () -> "plan-" + ++tokens,
                     20_000_000),
-                new DeadLetterQueues(
+                deadLetters,
+                new QueueAdministration(
+                    topics,
                     coordinator,
-                    new DeadLetterTopics(
-                        topics,
-                        new TopicAdministration(
-                            topics, worker, logClock, true, Audit.OFF, _ -> Access.UNRESTRICTED),
-                        TestSecurity.disabled(timers),
-                        "dlq.",
-                        false),
+                    deadLetters,
+                    records,
+                    new JobErrors(topics, worker, logClock),
+                    TestSecurity.disabled(timers),
                     worker,
-                    () -> now),
+                    timers),
                 new LogAdministration(
                     topics,
                     new LogAdministration.Dependencies(

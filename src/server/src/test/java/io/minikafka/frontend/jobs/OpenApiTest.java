@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -55,16 +56,16 @@ class OpenApiTest {
             .toList();
 
     assertTrue(JobPaths.contains(route.template()));
-    assertEquals(Set.of("post"), names(path));
-    assertEquals(route.label(), path.at("/post/operationId").asText());
-    assertEquals(variables, parameters(path, "path"));
-    assertEquals(route.parameters(), parameters(path, "query"));
+    assertEquals(1, path.size());
+    assertEquals(route.label(), operation(route).get("operationId").asText());
+    assertEquals(variables, parameters(route, "path"));
+    assertEquals(route.parameters(), parameters(route, "query"));
   }
 
   @ParameterizedTest
   @EnumSource
   void hasTheErrorsThatEveryRouteCanReturn(JobRoute route) {
-    Set<String> statuses = names(api.get("paths").get(route.template()).at("/post/responses"));
+    Set<String> statuses = names(operation(route).get("responses"));
     assertTrue(
         statuses.containsAll(Set.of("400", "401", "403", "405", "414", "429", "431", "503")),
         statuses::toString);
@@ -87,8 +88,14 @@ class OpenApiTest {
     api.findParents("$ref").forEach(node -> assertFalse(resolve(node).isMissingNode(), "" + node));
   }
 
-  private static List<String> parameters(JsonNode path, String in) {
-    return path.at("/post/parameters")
+  private static JsonNode operation(JobRoute route) {
+    String method = route.method().name().toLowerCase(Locale.ROOT);
+    return api.get("paths").get(route.template()).get(method);
+  }
+
+  private static List<String> parameters(JobRoute route, String in) {
+    return operation(route)
+        .get("parameters")
         .valueStream()
         .map(OpenApiTest::resolve)
         .filter(parameter -> parameter.get("in").asText().equals(in))

@@ -15,6 +15,7 @@ import io.minikafka.security.TestAcls;
 import io.minikafka.security.quota.Quotas;
 import io.minikafka.suite.Poll;
 import java.net.Socket;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -72,7 +73,9 @@ class SendSecurityTest {
   @Test
   void everyRouteNeedsALogin() throws Exception {
     for (JobRoute route : JobRoute.values()) {
-      var response = server.post(route.template().replaceAll("\\{\\w+}", "mails"), "");
+      var request = server.request(route.template().replaceAll("\\{\\w+}", "mails"));
+      var response =
+          server.send(request.method(route.method().name(), BodyPublishers.noBody())).join();
       assertError(401, "Authentication is required", response);
       assertEquals("Basic realm=\"minikafka\"", header(response, "www-authenticate"));
     }

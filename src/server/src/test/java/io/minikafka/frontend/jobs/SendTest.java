@@ -364,9 +364,9 @@ class SendTest {
     for (JobRoute route : JobRoute.values()) {
       String path = route.template().replaceAll("\\{\\w+}", "mails");
       assertError(403, "Origin", server.post(path, "job", "Origin", "http://localhost"));
-      var get = server.send(server.request(path)).join();
-      assertError(405, "POST", get);
-      assertEquals("POST", header(get, "allow"));
+      var delete = server.send(server.request(path).DELETE()).join();
+      assertError(405, route.method().name(), delete);
+      assertEquals(route.method().name(), header(delete, "allow"));
     }
     assertError(400, "percent", server.post(MAILS, "job", JobHeaders.HEADERS, "a=100%"));
     assertError(400, "UTF-8", server.post(MAILS, "job", JobHeaders.HEADERS, "%FF=1"));

@@ -2,6 +2,7 @@ package io.minikafka.it.jobs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.FreePorts;
 import io.minikafka.it.cluster.Node;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
@@ -81,6 +83,24 @@ class StandbySendIT extends SendContract {
       assertEquals(204, call(client, accept).statusCode());
       assertEquals(410, call(client, accept).statusCode());
     }
+  }
+
+  @Test
+  void theCountsAndJobsOfAQueueAreThoseOfTheLeader() throws Exception {
+    createTopic("counted");
+    try (var client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      assertEquals(200, call(client, "topics/counted/records?key=k").statusCode());
+      assertEquals(200, call(client, "groups/counters/topics/counted/next").statusCode());
+      String group = "http://127.0.0.1:%d/v1/groups/counters".formatted(standbyPort);
+      for (String path : List.of("", "/jobs?key=k")) {
+        var request = HttpRequest.newBuilder(URI.create(group + path)).build();
+        String body = client.send(request, BodyHandlers.ofString()).body();
+        assertTrue(body.contains(path.isEmpty() ? "\"running\":1" : "\"running\""), body);
+      }
+    }
+    var paused =
+        WarmCommands.run("group", "pause", "counters", "--admin", "127.0.0.1:" + standbyPort);
+    assertEquals("paused counters: 0 waiting, 1 running, 0 retrying, 0 failed\n", paused.out());
   }
 
   /** The default wait is longer than the request timeouts of both brokers. */

@@ -245,6 +245,10 @@ public class EveryChangeAuditedIT {
         "GroupService StartQueue",
         "group:'declared' topic:'t' start:QUEUE_START_EARLIEST",
         "group.reset declared ok t-0: - → 1, t-1: - → 0");
+    grpc("QueueService Pause", "group:'declared'", "group.pause declared ok");
+    grpc("QueueService Resume", "group:'declared'", "group.resume declared ok");
+    grpc("QueueService ListJobs", "group:'declared'", "records.search t ok group: declared");
+    grpc("QueueService Purge", "group:'declared'", "group.purge declared ok jobs: 4, running: 0");
   }
 
   private void reset(int offset, String change) throws Exception {

@@ -3,6 +3,7 @@ package io.minikafka.broker.records.search;
 import io.minikafka.broker.records.scan.Skipped;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * One response of a search.
@@ -16,6 +17,21 @@ public record SearchPage(
     Progress progress,
     Optional<End> end,
     List<Search.Range> remaining) {
+
+  /** A search through corrupt data could otherwise report any number of ranges. */
+  private static final int MAX_JOINED_SKIPPED = 100;
+
+  /** Puts the results of the earlier pages before those of this one. */
+  public SearchPage after(SearchPage earlier) {
+    return new SearchPage(
+        Stream.concat(earlier.records.stream(), records.stream()).toList(),
+        Stream.concat(earlier.skipped.stream(), skipped.stream())
+            .limit(MAX_JOINED_SKIPPED)
+            .toList(),
+        progress,
+        end,
+        remaining);
+  }
 
   public record Progress(
       long scannedBytes,

@@ -46,6 +46,11 @@ import io.minikafka.admin.v1.LogServiceRepairPartitionRequest;
 import io.minikafka.admin.v1.LogServiceTailRequest;
 import io.minikafka.admin.v1.LogServiceVerifyRequest;
 import io.minikafka.admin.v1.PartitionOffset;
+import io.minikafka.admin.v1.QueueServiceDescribeRequest;
+import io.minikafka.admin.v1.QueueServiceListJobsRequest;
+import io.minikafka.admin.v1.QueueServicePauseRequest;
+import io.minikafka.admin.v1.QueueServicePurgeRequest;
+import io.minikafka.admin.v1.QueueServiceResumeRequest;
 import io.minikafka.admin.v1.QuotaServiceListRequest;
 import io.minikafka.admin.v1.QuotaServiceSetRequest;
 import io.minikafka.admin.v1.RecordServiceProduceRequest;
@@ -190,6 +195,12 @@ public record GrpcRules(Access access, ControlPlane controls) {
       case GroupServiceUndoOffsetResetRequest r -> access.check(READ, GROUP, r.getGroup());
       case GroupServiceListDeadLettersRequest r -> access.check(DESCRIBE, GROUP, r.getGroup());
       case GroupServiceRedriveDeadLettersRequest r -> access.check(READ, GROUP, r.getGroup());
+      case QueueServiceDescribeRequest r -> access.check(DESCRIBE, GROUP, r.getGroup());
+      case QueueServicePauseRequest r -> access.check(ALTER_CONFIGS, GROUP, r.getGroup());
+      case QueueServiceResumeRequest r -> access.check(ALTER_CONFIGS, GROUP, r.getGroup());
+      // For these two, the service checks the group's topics.
+      case QueueServiceListJobsRequest r -> access.check(READ, GROUP, r.getGroup());
+      case QueueServicePurgeRequest r -> access.check(READ, GROUP, r.getGroup());
       case BrokerServiceDescribeRequest _,
           BrokerServiceDescribeUpgradeRequest _,
           BrokerServiceListConnectionsRequest _,

@@ -52,7 +52,7 @@ public final class DeadLetterMessages {
         .build();
   }
 
-  private static List<DeadLetterRange> messages(List<LetterRange> ranges) {
+  static List<DeadLetterRange> messages(List<LetterRange> ranges) {
     return ranges.stream()
         .map(one ->
             DeadLetterRange.newBuilder()

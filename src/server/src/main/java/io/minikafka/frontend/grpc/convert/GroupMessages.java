@@ -53,6 +53,7 @@ public final class GroupMessages {
     if (summary.isShareGroup()) {
       message.setTotalInFlightRecords(lag.inFlight());
     }
+    lag.queue().map(QueueMessages::status).ifPresent(message::setQueue);
     lag.maxMs().ifPresent(ms -> message.setMaxLagTime(duration(ms)));
     return message.build();
   }
