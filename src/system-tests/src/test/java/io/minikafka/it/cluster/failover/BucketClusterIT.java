@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -238,6 +239,27 @@ class BucketClusterIT {
       roll(earlier);
       assertServes(WEEK);
     }
+  }
+
+  @Test
+  @Slow
+  void manyDeletionsThroughTheStandbySurviveAFailoverAndCanBeRestored() throws Exception {
+    install();
+    Pod leader = leader();
+    Operator standby = pods.get(1 - pods.indexOf(leader)).operator;
+    List<String> names = IntStream.range(0, 200).mapToObj(i -> "t" + i).toList();
+    String topics = "topics: " + names.stream().map("{name: %s}"::formatted).toList();
+    standby.run(0, "apply -f " + Files.writeString(root.resolve("topics.yaml"), topics));
+    standby.run(0, "log append t150 0 --value kept");
+
+    String output = standby.run(0, "topic delete --yes " + String.join(" ", names));
+    assertEquals(names.stream().map("deleted "::concat).toList(), output.lines().toList());
+
+    leader.node.kill();
+    leader();
+    assertEquals(1, standby.run(0, "topic list --output json").lines().count());
+    standby.run(0, "topic restore t150");
+    assertTrue(standby.run(0, "search t150").contains("kept"));
   }
 
   private List<String> command(String... arguments) {
