@@ -80,6 +80,12 @@ class EveryMisbehaviourIT {
     assertEquals(served, frontEnds.stream().map(FrontEnd::mainPackage).collect(Collectors.toSet()));
   }
 
+  @Test
+  void theLargestBatchesOfJobsFitOrAreRefused() throws Exception {
+    new JobClients(broker).sendLargestBatches();
+    broker.assertNoErrors();
+  }
+
   /** {@code -Dcells=REGEX} selects some by their names, such as {@code jobs SLOW}. */
   @TestFactory
   List<DynamicTest> healthyApplicationsKeepWorking() {

@@ -8,20 +8,34 @@ import static io.minikafka.it.isolation.SmallSecureBroker.LARGE_BYTES;
 import static io.minikafka.it.isolation.SmallSecureBroker.UPLOADS;
 import static io.minikafka.security.TestAcls.PASSWORD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+/** Half of the faulty requests use the single routes, and half the batch routes. */
 final class JobClients extends HttpClients {
   /** A crowd takes this many before the healthy applications start, and then goes on. */
   static final int HOARDED_JOBS = 1_000;
 
   private static final int BURST = 40;
+
+  private static final String WORK = "groups/workers/topics/jobs/work?max=";
+  private static final Pattern RECEIPT = Pattern.compile("\"receipt\":(\"[^\"]+\")");
+
+  private final AtomicInteger faultyRequests = new AtomicInteger();
 
   JobClients(SmallSecureBroker broker) {
     super(broker);
@@ -32,7 +46,7 @@ final class JobClients extends HttpClients {
     return "frontend.jobs";
   }
 
-  /** Sends a job, takes one and accepts it, and then sends a burst. */
+  /** Sends a job, takes one and accepts it, does the same with a batch, and then sends a burst. */
   @Override
   public Application connect() {
     HttpClient http = broker.httpClient().version(HttpClient.Version.HTTP_2).build();
@@ -42,6 +56,7 @@ final class JobClients extends HttpClients {
           var job = expect(200, http, healthy("groups/workers/topics/jobs/next", ""));
           String receipt = job.headers().firstValue("Minikafka-Receipt").orElseThrow();
           expect(204, http, healthy("receipts/" + receipt + "/accept", ""));
+          workOffBatch(http);
           HttpRequest send = healthy("topics/" + UPLOADS + "/records", "job").build();
           var burst =
               Stream.generate(() -> http.sendAsync(send, HttpResponse.BodyHandlers.ofString()))
@@ -51,6 +66,61 @@ final class JobClients extends HttpClients {
           }
         },
         http::shutdownNow);
+  }
+
+  private void workOffBatch(HttpClient http) throws IOException, InterruptedException {
+    expect(200, http, healthy("topics/jobs/batch", batch("one", "two")));
+    accept(http, expect(200, http, healthy(WORK + 2, "")).body());
+  }
+
+  private void accept(HttpClient http, String jobs) throws IOException, InterruptedException {
+    List<String> receipts = RECEIPT.matcher(jobs).results().map(one -> one.group(1)).toList();
+    assertFalse(receipts.isEmpty(), jobs);
+    var settled = expect(200, http, healthy(WORK + 0, "{\"accept\":" + receipts + "}"));
+    assertEquals("{\"jobs\":[],\"gone\":[]}", settled.body());
+  }
+
+  /** Sends the bodies that need the most memory, several at once, and takes the largest job. */
+  void sendLargestBatches() throws Exception {
+    String escaped = "\\u0001".repeat(1 << 20);
+    String headers = ",\"headers\":[" + "{\"key\":\"\"},".repeat(1_000) + "{\"key\":\"\"}]},";
+    String names =
+        IntStream.range(0, 500_000).mapToObj("\"%d\":0,"::formatted).collect(Collectors.joining());
+    Map<String, Integer> statuses =
+        Map.of(
+            batch(escaped),
+            200,
+            batch("x".repeat(6 << 20)),
+            413,
+            "{\"jobs\":[" + ("{\"value\":\"\"" + headers).repeat(499),
+            413,
+            "{\"jobs\":[{\"value\":{" + names,
+            413);
+    try (HttpClient http = broker.httpClient().version(HttpClient.Version.HTTP_1_1).build()) {
+      for (var expected : statuses.entrySet()) {
+        HttpRequest send = healthy("topics/" + UPLOADS + "/batch", expected.getKey()).build();
+        var responses =
+            Stream.generate(() -> http.sendAsync(send, HttpResponse.BodyHandlers.ofString()))
+                .limit(4);
+        for (var response : responses.toList()) {
+          assertEquals(expected.getValue(), response.get().statusCode(), response.get().body());
+        }
+      }
+      expect(200, http, healthy("topics/jobs/batch", batch(escaped)));
+      String jobs = expect(200, http, healthy(WORK + 500, "")).body();
+      assertTrue(jobs.contains(escaped));
+      accept(http, jobs);
+    }
+  }
+
+  private static String batch(String... values) {
+    return Stream.of(values)
+        .map("{\"value\":\"%s\"}"::formatted)
+        .collect(Collectors.joining(",", "{\"jobs\":[", "]}"));
+  }
+
+  private boolean usesBatchRoute() {
+    return faultyRequests.incrementAndGet() % 2 == 0;
   }
 
   private HttpRequest.Builder healthy(String path, String body) {
@@ -97,11 +167,15 @@ final class JobClients extends HttpClients {
   }
 
   private byte[] send(String password, String job) {
-    return request("POST /v1/topics/" + UPLOADS + "/records", authorization(password), job);
+    String line = "POST /v1/topics/" + UPLOADS;
+    return usesBatchRoute()
+        ? request(line + "/batch", authorization(password), batch(job))
+        : request(line + "/records", authorization(password), job);
   }
 
   private byte[] next(String group, String topic, String wait) {
-    String line = "POST /v1/groups/%s/topics/%s/next?wait=%s".formatted(group, topic, wait);
+    String route = usesBatchRoute() ? "work?max=2&" : "next?";
+    String line = "POST /v1/groups/%s/topics/%s/%swait=%s".formatted(group, topic, route, wait);
     return request(line, authorization(PASSWORD), "");
   }
 }

@@ -49,6 +49,20 @@ class AotCacheIT {
     }
   }
 
+  /** Loading them and linking their lambdas would delay the first jobs by half a second. */
+  @Test
+  void theCacheHasTheClassesOfJobs() throws Exception {
+    Path log = dir.resolve("classes.txt");
+    String options = "JAVA_OPTS=-Xlog:class+load:file=" + log;
+    try (var broker = BrokerProcess.startBy(List.of("env", options), dir.resolve("data"))) {
+      assertEquals(143, broker.terminate());
+    }
+    String loaded = Files.readString(log);
+    for (String name : List.of("JobsReader", "JobsJson", "ReceiptHandler", "SettleRules")) {
+      assertTrue(loaded.contains("." + name + " source: shared objects file"), name);
+    }
+  }
+
   /** Java ignores the cache without compressed pointers, as it does after an update of Java. */
   @ParameterizedTest
   @CsvSource({"true, +, false", "true, -, true", "false, -, false"})
