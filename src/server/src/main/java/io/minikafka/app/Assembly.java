@@ -406,7 +406,7 @@ final class Assembly {
                 resources.parkedFetches(),
                 new Replays(Runtime.getRuntime().availableProcessors()),
                 resources.shareFetches(),
-                new JobErrors(core.topics, threads.worker(), dependencies.clock)),
+                new JobErrors(core.topics, threads.worker(), dependencies.clock, logs::claimSpace)),
             settings.kafka().enabled()
                 ? List.of(guard.apply(kafka(data, resources.identity(port), controls)), own)
                 : List.of(own),

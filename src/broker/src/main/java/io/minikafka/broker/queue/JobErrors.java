@@ -49,8 +49,8 @@ import java.util.function.BiConsumer;
  * Thread-safe.
  *
  * <p>A text is only a diagnostic, so no job waits for one. One write is in flight at a time, and
- * the texts that arrive meanwhile share the next. A text is lost if too many are waiting, if its
- * write fails, or if the machine crashes before the next fsync.
+ * the texts that arrive meanwhile share the next. A text is lost if too many are waiting, if the
+ * disk is nearly full, or if the machine crashes before the next fsync.
  *
  * <pre>
  * key    str group, id topic, u32 partition, i64 offset
@@ -105,12 +105,23 @@ public final class JobErrors {
   private final Topics topics;
   private final Executor worker;
   private final InstantSource wallClock;
+  private final Space space;
 
   // Guarded by this.
   private Map<Integer, BatchBuilder> waiting = new HashMap<>();
   private CompletableFuture<?> lastWrite = CompletableFuture.completedFuture(null);
 
+  /** Throws if these bytes would use the disk space that is reserved for the groups. May block. */
+  public interface Space {
+    void claim(long bytes) throws IOException;
+  }
+
   public JobErrors(Topics topics, Executor worker, InstantSource wallClock) {
+    this(topics, worker, wallClock, _ -> {});
+  }
+
+  public JobErrors(Topics topics, Executor worker, InstantSource wallClock, Space space) {
+    this.space = space;
     this.topics = topics;
     this.worker = worker;
     this.wallClock = wallClock;
@@ -133,7 +144,7 @@ public final class JobErrors {
    */
   public synchronized void record(
       String group, PartitionId partition, long offset, int attempt, String text) {
-    int waitingBytes = waiting.values().stream().mapToInt(BatchBuilder::entriesBytes).sum();
+    int waitingBytes = bytesOf(waiting);
     if (text.isBlank() || !isAvailable() || waitingBytes >= MAX_WAITING_BYTES) {
       return;
     }
@@ -144,6 +155,10 @@ public final class JobErrors {
     if (waitingBytes == 0) {
       lastWrite = lastWrite.thenComposeAsync(_ -> write(), worker).exceptionally(_ -> null);
     }
+  }
+
+  private static int bytesOf(Map<Integer, BatchBuilder> batches) {
+    return batches.values().stream().mapToInt(BatchBuilder::entriesBytes).sum();
   }
 
   /** The encoder stops before the first character that does not fit. */
@@ -168,6 +183,11 @@ public final class JobErrors {
 
   private CompletableFuture<?> write() {
     Map<Integer, BatchBuilder> batches = takeWaiting();
+    try {
+      space.claim(bytesOf(batches));
+    } catch (IOException full) {
+      return CompletableFuture.failedFuture(full);
+    }
     CompletableFuture<?> created =
         topics.topic(Topic.JOB_ERRORS).isPresent()
             ? CompletableFuture.completedFuture(null)

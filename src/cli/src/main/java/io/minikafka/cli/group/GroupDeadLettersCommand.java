@@ -44,28 +44,38 @@ final class GroupDeadLettersCommand extends AdminCommand {
     }
     GroupServiceListDeadLettersResponse first = list(List.of());
     List<DeadLetter> letters = new ArrayList<>(first.getLettersList());
-    for (var page = first; page.getRemainingCount() > 0 && letters.size() <= max; ) {
+    List<DroppedRange> dropped = new ArrayList<>(first.getDroppedList());
+    var page = first;
+    while (page.getRemainingCount() > 0
+        && letters.size() <= max
+        && (dropped.size() <= max || hasMoreLetters(page))) {
       page = list(page.getRemainingList());
       letters.addAll(page.getLettersList());
+      dropped.addAll(page.getDroppedList());
     }
     boolean more = letters.size() > max;
+    boolean moreFailed =
+        page.getRemainingList().stream().anyMatch(one -> !one.getTopic().isEmpty());
     List<DeadLetter> shown = more ? letters.subList(0, max) : letters;
     if (output.isJson()) {
       new JsonObject()
           .put("group", group)
           .putNonEmpty("topic", first.getTopic())
           .put("letters", shown, GroupDeadLettersCommand::letterJson)
-          .put("more", more)
+          .put("more", more || moreFailed)
           .put("waitingRecords", first.getWaitingRecords())
           .putNonEmpty("blockedReason", first.getBlockedReason())
-          .put("dropped", first.getDroppedList(), GroupDeadLettersCommand::dropJson)
+          .put("dropped", dropped, GroupDeadLettersCommand::dropJson)
           .put("forgottenRecords", first.getForgottenRecords())
           .print();
     } else {
       if (!first.getTopic().isEmpty()) {
         printLetters(first.getTopic(), shown, more);
       }
-      printWithoutLetters(first);
+      printWithoutLetters(first.toBuilder().clearDropped().addAllDropped(dropped).build());
+      if (moreFailed) {
+        out().println("there are more failed records; raise --max to see them");
+      }
     }
     if (!first.getBlockedReason().isEmpty()) {
       throw new IOException(
@@ -74,6 +84,10 @@ final class GroupDeadLettersCommand extends AdminCommand {
                   Counted.grouped(first.getWaitingRecords(), "record"), first.getBlockedReason()));
     }
     return 0;
+  }
+
+  private static boolean hasMoreLetters(GroupServiceListDeadLettersResponse page) {
+    return page.getRemainingList().stream().anyMatch(one -> one.getTopic().isEmpty());
   }
 
   private GroupServiceListDeadLettersResponse list(List<DeadLetterRange> ranges)

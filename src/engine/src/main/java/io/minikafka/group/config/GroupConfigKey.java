@@ -121,7 +121,7 @@ public enum GroupConfigKey {
           "empty, or a topic name that does not start with __",
           text ->
               text.isEmpty() || (!text.startsWith("__") && Names.topicNameError(text).isEmpty())),
-      "The topic that gets a dead letter for each record that a share group rejects or that runs out of attempts. If it is empty, the group keeps only the positions of the latest such records."),
+      "The topic that gets a dead letter for each record that a share group rejects or that runs out of attempts. If it is empty, the group keeps only their positions."),
   DEAD_LETTER_COPY(
       "errors.deadletterqueue.copy.record.enable",
       "false",

@@ -33,6 +33,7 @@ import java.util.stream.Collectors;
 public final class DeadLetterViews {
   private static final int MAX_LETTERS = 300;
   private static final int MAX_DROPS = 100;
+  private static final int MAX_LOADED_DROPS = 15_000;
 
   /** How long one request goes on with further pages. */
   private static final long PAGING_S = 3;
@@ -76,6 +77,7 @@ public final class DeadLetterViews {
       list.clearRanges().addAllRanges(found.getRemainingList());
     } while (found.getRemainingCount() > 0
         && found.getLettersCount() < MAX_LETTERS
+        && found.getDroppedCount() < MAX_LOADED_DROPS
         && !deadline.isExpired());
     return found.build();
   }

@@ -106,6 +106,14 @@ class JobErrorsTest {
     assertEquals(List.of(0L), List.copyOf(texts(errors).keySet()));
   }
 
+  /** Acknowledgements need that space. */
+  @Test
+  void textsLeaveTheReservedDiskSpaceFree() {
+    broker.restartOnVolume(1 << 30, 100 << 20);
+    errors().record("g", partition, 0, 1, "lost");
+    assertEquals(Map.of(), texts(errors()));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"strict", "permissive"})
   void noAclOpensTheTopic(String mode) throws Exception {
