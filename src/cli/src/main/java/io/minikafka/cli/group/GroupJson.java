@@ -64,6 +64,10 @@ final class GroupJson {
         .put("logStartOffset", lag.getLogStartOffset())
         .put("highWatermark", lag.getHighWatermark())
         .putIf(lag.hasLagRecords(), "lagRecords", lag.getLagRecords())
+        .putIf(
+            lag.getOmittedPartitionCount() > 0,
+            "omittedPartitionCount",
+            lag.getOmittedPartitionCount())
         .putIf(lag.hasLagTime(), "lagSeconds", lag.getLagTime())
         .putIf(lag.hasInFlightRecords(), "inFlightRecords", lag.getInFlightRecords())
         .putIf(lag.hasDelayedRecords(), "delayedRecords", lag.getDelayedRecords())
