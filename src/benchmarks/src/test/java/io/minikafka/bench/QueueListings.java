@@ -12,6 +12,8 @@ import io.minikafka.admin.v1.QueueServiceDescribeRequest;
 import io.minikafka.admin.v1.QueueServiceGrpc;
 import io.minikafka.admin.v1.QueueServiceGrpc.QueueServiceBlockingStub;
 import io.minikafka.admin.v1.QueueServiceListJobsRequest;
+import io.minikafka.admin.v1.TopicServiceGrpc;
+import io.minikafka.admin.v1.TopicServiceListRequest;
 import io.minikafka.bench.model.RecordValues;
 import io.minikafka.bench.model.Spread;
 import java.lang.management.ManagementFactory;
@@ -75,6 +77,9 @@ final class QueueListings implements Callable<Integer> {
               .usePlaintext()
               .build();
       try {
+        // The first measured call must not include the start of this process's gRPC client.
+        TopicServiceGrpc.newBlockingStub(channel)
+            .list(TopicServiceListRequest.getDefaultInstance());
         measure(QueueServiceGrpc.newBlockingStub(channel));
       } finally {
         channel.shutdownNow();

@@ -100,8 +100,7 @@ public class QueueCommandsIT {
       Poll.await(() -> rig.ok("group", "describe", "g").contains("; no workers"));
       String preview = rig.ok("group", "delete", "g", "--dry-run");
       assertTrue(preview.contains("The group forgets 2 waiting or retrying jobs"), preview);
-      assertTrue(
-          preview.contains("Its 1 failed job can no longer be listed or sent back."), preview);
+      assertTrue(preview.contains("The group forgets 1 failed job"), preview);
     }
   }
 

@@ -221,7 +221,7 @@ public record QueueAdministration(
     }
     if (counts.failed() > 0) {
       text +=
-          "Its %s can no longer be listed or sent back. "
+          "The group forgets %s; only dead letters, if it has any, remain. "
               .formatted(Counted.grouped(counts.failed(), "failed job"));
     }
     text += status.pausedAtMs().isPresent() ? "Its pause ends." : "";
