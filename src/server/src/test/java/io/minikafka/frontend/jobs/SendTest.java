@@ -341,8 +341,8 @@ class SendTest {
           mails/records?null=true                | 400 | must have no body
           mails/records?at=%2B1d                 | 400 | is not a schedule
           mails.later/records?key=a&at=1d        | 400 | is not a time
-          mails.later/records?key=a&at=%2B400d   | 400 | out of range
-          mails.later/records?at=%2B1d           | 400 | no key
+          mails.later/records?key=a&at=%2B400d   | 400 | within 366 days
+          mails.later/records?at=%2B1d           | 400 | needs a key
           compacted/records                      | 400 | no key
           checked/records                        | 400 | schema
           __consumer_offsets/records             | 403 | internal
