@@ -80,6 +80,36 @@ class QueueUpgradeIT {
     upgradeGoBackAndFinalize(Setup.CLUSTER_WITH_STORAGE_NODES);
   }
 
+  @Test
+  void purgeKeepsTheWayBackAndAPauseSurvivesAFailover() throws Exception {
+    deployment.start(Setup.CLUSTER_ON_BUCKET, previous);
+    worker = deployment.newWorker();
+    deployment.run("topic create jobs");
+    deployment.run("group alter workers --config share.record.lock.duration.ms=1h");
+    deployment.replaceBrokers(Node.launcher());
+    running.add(sendAndTake());
+    send();
+    deployment.run("group purge workers --yes");
+    states.replaceAll((_, _) -> State.FINISHED);
+    deployment.replaceBrokers(previous);
+    // The previous release may retry the job that was running, but not the one that was waiting.
+    Optional<Job> retried = worker.next(Duration.ZERO);
+    if (retried.isPresent()) {
+      assertEquals("job0", retried.get().value());
+      settle(retried.get(), "accept", State.FINISHED);
+    }
+    finishWaitingJobs();
+
+    deployment.replaceBrokers(Node.launcher());
+    deployment.run("upgrade finalize --yes");
+    deployment.run("group pause workers");
+    send();
+    deployment.killLeader();
+    assertEquals(Optional.empty(), worker.next(Duration.ZERO));
+    deployment.run("group resume workers");
+    finishWaitingJobs();
+  }
+
   private void upgradeGoBackAndFinalize(Setup setup) throws Exception {
     // The test makes 2,000 requests in a row, and each waits for the next PUT.
     deployment.start(setup, previous, "-Dminikafka.cluster.write-interval-ms=10");
