@@ -15,10 +15,12 @@ import io.minikafka.console.view.BrokerView;
 import io.minikafka.console.view.BucketView;
 import io.minikafka.console.view.ConnectionCounts;
 import io.minikafka.console.view.ConnectionViews;
-import io.minikafka.console.view.DeadLetterViews;
 import io.minikafka.console.view.GroupConfigViews;
 import io.minikafka.console.view.GroupViews;
 import io.minikafka.console.view.OverviewView;
+import io.minikafka.console.view.QueueActions;
+import io.minikafka.console.view.QueueViews;
+import io.minikafka.console.view.RedriveActions;
 import io.minikafka.console.view.RepairActions;
 import io.minikafka.console.view.ResetActions;
 import io.minikafka.console.view.RestoreViews;
@@ -115,8 +117,13 @@ final class Views {
         .get("groups/lag", GroupViews::lag)
         .get("groups/members", GroupViews::members)
         .get("groups/rebalances", GroupViews::rebalances)
-        .get("groups/dead-letters", DeadLetterViews::show)
-        .action("groups/redrive", DeadLetterViews::askRedrive, DeadLetterViews::redrive)
+        .get("groups/jobs", QueueViews::show)
+        .get("groups/partitions", GroupViews::partitions)
+        .action("groups/pause", QueueActions::askPause, QueueActions::pause)
+        .action("groups/resume", QueueActions::askResume, QueueActions::resume)
+        .action("groups/purge", it -> QueueActions.askPurge(it, false), QueueActions::purge)
+        .action("groups/dismiss", it -> QueueActions.askPurge(it, true), QueueActions::purge)
+        .action("groups/redrive", RedriveActions::ask, RedriveActions::redrive)
         .get("groups/configs", GroupConfigViews::show)
         .action("groups/choose", GroupConfigViews::askName, GroupConfigViews::open)
         .action("groups/configure", GroupConfigViews::askChange, GroupConfigViews::change)

@@ -353,14 +353,14 @@ class ConfirmedDialogsIT {
             "redrive",
             () -> {
               reject("redrive", 10);
-              browser.open("/ui/groups/dead-letters?group=redrive").press("Send all back");
+              browser.open("/ui/groups/jobs?group=redrive").press("Send all failed back");
             },
             () -> {
               append("redrive", 5);
               reject("redrive", 5);
             },
             "Send back",
-            "Sent 10 dead letters back.",
+            "Sent 10 jobs back.",
             () -> failedRecords("redrive"),
             5L));
   }

@@ -372,11 +372,11 @@ class KeptInputIT {
       delimiter = '|',
       textBlock =
           """
-          groups/dead-letters?group=mailer | rejected
-          groups/dead-letters?group=mailer | Send back
+          groups/jobs?group=mailer         | rejected
+          groups/jobs?group=mailer         | Send back
           groups/configs?group=mailer      | Edit
           groups/lag?group=billing         | Reset
-          groups/lag?group=mailer          | jobs
+          groups/partitions?group=mailer   | jobs
           groups                           | billing
           topics/~points                   | Restore
           topics/orders/settings           | Edit

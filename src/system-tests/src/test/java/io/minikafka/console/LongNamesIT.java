@@ -44,7 +44,7 @@ class LongNamesIT {
       topics/%1$s/settings topics/%1$s/records topics/%1$s/records/detail?partition=0&offset=0
       topics/%1$s/records/produce topics/%1$s/delete schemas schemas/subject?subject=%1$s.old-value
       groups groups/lag?group=%2$s groups/members?group=%2$s groups/rebalances?group=%2$s
-      groups/configs?group=%3$s groups/lag?group=%3$s groups/dead-letters?group=%3$s
+      groups/configs?group=%3$s groups/partitions?group=%3$s groups/jobs?group=%3$s
       groups/reset?group=%2$s transactions transactions/detail?id=%2$s connections
       connections/client connections/user
       users acls quotas audit broker verify backup bucket account login

@@ -151,12 +151,12 @@ class OffersIT {
             groups/reset?group=moved groups/reset?group=moved&topic=orders
             groups/skip?group=moved&topic=orders groups/undo?group=moved
             groups/reset?group=workers groups/reset?group=workers&topic=orders
-            groups/undo?group=workers
+            groups/undo?group=workers groups/purge?group=workers
             """),
         Arguments.of(
             "admin",
             """
-            topics/secret/records topics/secret/settings groups/dead-letters?group=workers
+            topics/secret/records topics/secret/settings groups/jobs?group=workers
             groups/configs?group=billing quotas audit verify backup
             """,
             """
@@ -165,6 +165,7 @@ class OffersIT {
             topics/orders/records/resend topics/orders/records/resend-matches schemas/register
             schemas/compatibility?subject=orders-value schemas/delete?subject=orders-value
             groups/reset?group=billing groups/undo?group=billing groups/redrive?group=workers
+            groups/pause?group=workers groups/resume?group=workers
             groups/configure?group=workers groups/delete?group=billing transactions/abort
             connections/close users/create users/password users/groups users/delete acls/create
             acls/allow acls/delete quotas/set quotas/delete topics/later/jobs/pause
@@ -236,9 +237,10 @@ class OffersIT {
   }
 
   @Test
-  void aLinkToDeadLettersThatTheUserMayNotReadSaysWhatIsMissing() {
-    logIn("reader", "/ui/groups/dead-letters?group=workers");
-    browser.sees("not authorized to READ the group's dead-letter topic");
+  void aUserWhoMayNotReadTheDeadLettersSeesFailedJobsAndCannotSendThemBack() {
+    logIn("reader", "/ui/groups/jobs?group=workers");
+    browser.seesIn("#jobs", "k0", "failed");
+    assertFalse(browser.text("main").contains("Send"));
     assertFalse(browser.text("main").contains("dlq.orders"));
   }
 

@@ -136,22 +136,23 @@ class TruthfulConsoleIT extends SecuredConsole {
             () -> {
               createTopic("dlq.printer", "errors.deadletterqueue.group.enable", "true");
               rejectTwoJobs("printer", "dlq.printer");
-              browser.open("/ui/groups/dead-letters?group=printer").sees("printer 0:1");
-              browser.press("Send all back");
+              browser.open("/ui/groups/jobs?group=printer").sees("printer:0:1");
+              browser.await("both letters", () -> browser.count("#jobs td .button") == 2);
+              browser.press("Send all failed back");
             },
             "dialog",
-            "Send 2 dead letters back to group printer?"),
+            "Send 2 failed jobs back to printer?"),
         new Case(
             "dead letters whose originals are gone",
             () -> {
               var delete = TopicServiceDeleteRecordsRequest.newBuilder().setName("printer");
               delete.addTargetsBuilder().setBeforeOffset(2);
               var _ = TopicServiceGrpc.newBlockingStub(admin).deleteRecords(delete.build());
-              browser.open("/ui/groups/dead-letters?group=printer").press("Send all back");
+              browser.open("/ui/groups/jobs?group=printer").press("Send all failed back");
               browser.seesIn("dialog", "Append a copy").press("Send back");
             },
             WARNING,
-            "Kept 2 letters"));
+            "Kept 2 dead letters"));
   }
 
   static Stream<Case> security() {

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** The text and JSON of a queue's counts and jobs. */
-final class QueueOutput {
+public final class QueueOutput {
   private static final int MAX_VALUE_CHARS = 30;
 
   private QueueOutput() {}
@@ -87,7 +87,7 @@ final class QueueOutput {
     return table;
   }
 
-  private static String state(QueueJobState state) {
+  public static String state(QueueJobState state) {
     return state.name().replace("QUEUE_JOB_STATE_", "").toLowerCase(Locale.ROOT);
   }
 
@@ -105,7 +105,8 @@ final class QueueOutput {
     return Formats.duration(Formats.toProto(time.isNegative() ? Duration.ZERO : time));
   }
 
-  private static String error(QueueJob job) {
+  /** Why the job has failed, and its last error text; may be empty. */
+  public static String error(QueueJob job) {
     QueueJobError last = job.getLastError();
     String text =
         job.hasLastError() && last.getAttempt() < job.getAttempt()

@@ -27,6 +27,9 @@ import io.minikafka.admin.v1.GroupServiceUndoOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceUpdateConfigRequest;
 import io.minikafka.admin.v1.LogServiceRepairPartitionRequest;
 import io.minikafka.admin.v1.LogServiceVerifyRequest;
+import io.minikafka.admin.v1.QueueServicePauseRequest;
+import io.minikafka.admin.v1.QueueServicePurgeRequest;
+import io.minikafka.admin.v1.QueueServiceResumeRequest;
 import io.minikafka.admin.v1.QuotaServiceListRequest;
 import io.minikafka.admin.v1.QuotaServiceSetRequest;
 import io.minikafka.admin.v1.RecordServiceProduceRequest;
@@ -181,6 +184,9 @@ public record Offers(Access access, Predicate<Message> rules, boolean readOnly) 
       case "delete" -> allows(GroupServiceDeleteRequest.newBuilder().setGroup(group));
       case "undo" -> allows(GroupServiceUndoOffsetResetRequest.newBuilder().setGroup(group));
       case "redrive" -> allows(GroupServiceRedriveDeadLettersRequest.newBuilder().setGroup(group));
+      case "pause" -> allows(QueueServicePauseRequest.newBuilder().setGroup(group));
+      case "resume" -> allows(QueueServiceResumeRequest.newBuilder().setGroup(group));
+      case "purge", "dismiss" -> allows(QueueServicePurgeRequest.newBuilder().setGroup(group));
       case "reset", "skip" -> {
         var plan = GroupServicePlanOffsetResetRequest.newBuilder().setGroup(group);
         if (!topic.isEmpty()) {

@@ -21,6 +21,7 @@ import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
 import io.minikafka.console.view.Lag;
+import io.minikafka.console.view.QueueJobs;
 import io.minikafka.console.view.ScheduleViews;
 import io.minikafka.console.view.SkipActions;
 import io.minikafka.console.view.Urls;
@@ -181,12 +182,16 @@ final class RecordDetail {
   }
 
   /** Where the group is whose page led here. */
-  private Optional<Alert> groupPosition() {
+  private Optional<Block> groupPosition() {
     String group = request.query("group");
     if (group.isEmpty()) {
       return Optional.empty();
     }
     GroupServiceDescribeResponse described = describe(group);
+    if (described.getGroup().hasQueue()) {
+      return new QueueJobs(described)
+          .at(request, address.topic(), address.partition(), address.offset());
+    }
     return described.getPartitionsList().stream()
         .filter(one -> one.getTopic().equals(address.topic()))
         .filter(one -> one.getPartition() == address.partition())
@@ -213,7 +218,11 @@ final class RecordDetail {
   private GroupServiceDescribeResponse describe(String group) {
     try {
       return GroupServiceGrpc.newBlockingStub(request.admin())
-          .describe(GroupServiceDescribeRequest.newBuilder().setGroup(group).build());
+          .describe(
+              GroupServiceDescribeRequest.newBuilder()
+                  .setGroup(group)
+                  .setIncludeActions(true)
+                  .build());
     } catch (StatusRuntimeException e) {
       Status.Code code = e.getStatus().getCode();
       if (code == Status.Code.NOT_FOUND || code == Status.Code.PERMISSION_DENIED) {

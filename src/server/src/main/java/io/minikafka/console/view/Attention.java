@@ -47,9 +47,11 @@ final class Attention {
   }
 
   private static Alert alert(Request request, HealthFinding finding) {
+    // A queue's page has buttons for the commands that its findings name.
+    String fix = finding.getCheck().equals(Check.QUEUES.id()) ? "" : finding.getFix();
     return new Alert(
         finding.getSeverity() == HealthSeverity.HEALTH_SEVERITY_BROKEN ? Tone.BAD : Tone.WARNING,
-        (finding.getMessage() + " " + finding.getFix()).strip(),
+        (finding.getMessage() + " " + fix).strip(),
         link(request, finding));
   }
 
@@ -88,24 +90,14 @@ final class Attention {
       case PARTITIONS ->
           name.isEmpty() ? section("Topics") : Link.to("Partitions", Urls.topic(name, ""));
       case SCHEDULES -> name.isEmpty() ? section("Topics") : ScheduleViews.link(request, name);
-      case DEAD_LETTERS -> name.isEmpty() ? section("Groups") : deadLetters(request, name);
-      case QUEUES -> name.isEmpty() ? section("Groups") : Link.to("Queue", Urls.group(name, "lag"));
+      case DEAD_LETTERS, QUEUES ->
+          name.isEmpty() ? section("Groups") : Link.to("Queue", Urls.group(name, "jobs"));
       case LAG -> name.isEmpty() ? section("Groups") : Link.to("Lag", Urls.group(name, "lag"));
       case TRANSACTIONS ->
           name.isEmpty()
               ? section("Transactions")
               : Link.to("Transaction", Urls.transaction(name, "detail"));
     };
-  }
-
-  /** Only the group's description tells whether a visitor may read its dead-letter topic. */
-  private static Link deadLetters(Request request, String group) {
-    Url letters = Urls.group(group, "dead-letters");
-    boolean readable =
-        request.access().isUnrestricted()
-            || (request.offers().includes(letters)
-                && GroupViews.actions(request, group).getListDeadLetters());
-    return readable ? Link.to("Dead letters", letters) : Link.to("Lag", Urls.group(group, "lag"));
   }
 
   private static Link section(String label) {

@@ -24,7 +24,7 @@ public final class ConnectionViews {
   private static final Url CONNECTIONS = Url.of("connections");
 
   static final String HINT =
-      "Producers and consumers appear here while they are connected to the data port.";
+      "Producers and consumers appear here while they are connected to the data port. HTTP workers do not; their queue lists their running jobs.";
 
   private ConnectionViews() {}
 

@@ -5,12 +5,9 @@ import static io.minikafka.security.acl.Operation.READ;
 import static io.minikafka.security.acl.ResourceType.GROUP;
 import static io.minikafka.security.acl.ResourceType.TOPIC;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.Group;
 import io.minikafka.admin.v1.GroupActions;
-import io.minikafka.admin.v1.GroupKind;
 import io.minikafka.admin.v1.GroupServiceDeleteRequest;
 import io.minikafka.admin.v1.GroupServiceDeleteResponse;
 import io.minikafka.admin.v1.GroupServiceDescribeRequest;
@@ -22,6 +19,9 @@ import io.minikafka.admin.v1.Member;
 import io.minikafka.admin.v1.MemberState;
 import io.minikafka.admin.v1.OwnedPartition;
 import io.minikafka.admin.v1.PartitionLag;
+import io.minikafka.admin.v1.QueueCounts;
+import io.minikafka.admin.v1.QueueStatus;
+import io.minikafka.admin.v1.QueueTopicCounts;
 import io.minikafka.admin.v1.Rebalance;
 import io.minikafka.broker.health.Thresholds;
 import io.minikafka.cli.option.PartitionRanges;
@@ -80,26 +80,13 @@ public final class GroupViews {
                 .build());
   }
 
-  /** None for a group that has been deleted meanwhile. */
-  static GroupActions actions(Request request, String group) {
-    var describe = GroupServiceDescribeRequest.newBuilder().setGroup(group).setIncludeActions(true);
-    try {
-      return groups(request).describe(describe.build()).getActions();
-    } catch (StatusRuntimeException e) {
-      if (e.getStatus().getCode() != Status.Code.NOT_FOUND) {
-        throw e;
-      }
-      return GroupActions.getDefaultInstance();
-    }
-  }
-
   public static Page list(Request request) {
     List<Lag> groups = Lag.ofAllGroups(request, _ -> true);
     var page = new Page("Groups");
     page.action(Link.action("Configure a group", Url.of("groups/choose")));
     return page.refreshing()
         .add(
-            table(groups)
+            table(groups, "")
                 .ifEmpty(
                     "A group appears when a consumer joins it. Try: minikafka consume TOPIC --group NAME")
                 .paged(request.url()))
@@ -121,22 +108,46 @@ public final class GroupViews {
     return names.isEmpty() ? List.of() : List.of(table.first(MAX_UNSTARTED));
   }
 
-  static Table<Lag> table(List<Lag> groups) {
-    return new Table<>("groups", groups)
-        .text("Name", lag -> Urls.groupLink(lag.name()))
-        .text("State", lag -> state(lag.group()))
-        .minor()
-        .text("Protocol", lag -> Cell.text(Formats.kind(lag.group().getKind())))
-        .minor()
-        .number("Members", lag -> Cell.count(lag.group().getMemberCount()))
-        .minor()
-        .number("Lag", Lag::records)
+  /**
+   * @param topic the one whose jobs are counted; empty for all
+   */
+  static Table<Lag> table(List<Lag> groups, String topic) {
+    boolean hasQueues = groups.stream().anyMatch(Lag::isQueue);
+    Table<Lag> table =
+        new Table<>("groups", groups)
+            .text("Name", lag -> Urls.groupLink(lag.name()))
+            .text("State", lag -> state(lag.group()));
+    if (hasQueues) {
+      QueueViews.addCounts(table, queue -> counts(queue, topic));
+    } else {
+      table.minor();
+    }
+    if (groups.isEmpty() || !groups.stream().allMatch(Lag::isQueue)) {
+      table
+          .text("Protocol", lag -> Cell.text(Formats.kind(lag.group().getKind())))
+          .minor()
+          .number("Members", lag -> Cell.count(lag.group().getMemberCount()).when(!lag.isQueue()))
+          .minor()
+          .number("Lag", lag -> lag.records().when(!lag.isQueue()));
+    }
+    return table
         .number("Behind", Lag::time)
         .number("Unread deleted in", Lag::untilDeletion)
         .minor();
   }
 
+  private static QueueCounts counts(QueueStatus queue, String topic) {
+    return queue.getTopicsList().stream()
+        .filter(one -> one.getTopic().equals(topic))
+        .map(QueueTopicCounts::getCounts)
+        .findFirst()
+        .orElse(topic.isEmpty() ? queue.getCounts() : QueueCounts.getDefaultInstance());
+  }
+
   private static Cell state(Group group) {
+    if (group.hasQueue()) {
+      return QueueViews.state(group.getQueue());
+    }
     Tone tone =
         switch (group.getState()) {
           case GROUP_STATE_STABLE -> Tone.GOOD;
@@ -149,19 +160,20 @@ public final class GroupViews {
   /** The heading, actions and tabs that all views of a group share. */
   static Page page(Request request, GroupServiceDescribeResponse described) {
     String name = described.getGroup().getName();
-    Page page =
-        new Page(name)
-            .under("Groups", GROUPS)
-            .badge(state(described.getGroup()))
-            .refreshing()
-            .tab("Lag", Urls.group(name, "lag"))
-            .tab("Members", Urls.group(name, "members"))
-            .tab("Rebalances", Urls.group(name, "rebalances"));
-    GroupActions possible = described.getActions();
-    if (described.getGroup().getKind() == GroupKind.GROUP_KIND_SHARE
-        && possible.getListDeadLetters()) {
-      page.tab("Dead letters", Urls.group(name, "dead-letters"));
+    Page page = new Page(name).under("Groups", GROUPS).badge(state(described.getGroup()));
+    // A search for a key reads the queue's topics, which is too costly to repeat.
+    if (request.query("key").isEmpty()) {
+      page.refreshing();
     }
+    if (described.getGroup().hasQueue()) {
+      page.tab("Jobs", Urls.group(name, "jobs")).tab("Partitions", Urls.group(name, "partitions"));
+      QueueActions.addTo(page, described);
+    } else {
+      page.tab("Lag", Urls.group(name, "lag"));
+    }
+    page.tab("Members", Urls.group(name, "members"));
+    page.tab("Rebalances", Urls.group(name, "rebalances"));
+    GroupActions possible = described.getActions();
     page.tab("Configs", Urls.group(name, "configs"));
     if (described.getPartitionsList().stream()
         .anyMatch(one -> ResetActions.mayReset(request, name, one.getTopic()))) {
@@ -176,29 +188,30 @@ public final class GroupViews {
     return page;
   }
 
-  public static Page lag(Request request) {
+  /** Links lead here without knowing the kind of their group. */
+  public static Response lag(Request request) {
     GroupServiceDescribeResponse described = describe(request);
+    return described.getGroup().hasQueue()
+        ? new Response.Redirect(QueueActions.home(request), "")
+        : partitions(request, described);
+  }
+
+  public static Page partitions(Request request) {
+    return partitions(request, describe(request));
+  }
+
+  private static Page partitions(Request request, GroupServiceDescribeResponse described) {
     Group group = described.getGroup();
-    Lag total = Lag.of(group, described.getPartitionsList());
-    List<Alert> problems = problems(total, described.getPartitionsList());
-    long waiting =
-        described.getPartitionsList().stream().mapToLong(PartitionLag::getWaitingRecords).sum();
-    if (waiting > 0) {
-      problems.add(
-          new Alert(
-              Tone.WARNING,
-              "This group has %s waiting for the dead-letter topic."
-                  .formatted(Counted.grouped(waiting, "failed record")),
-              described.getActions().getListDeadLetters()
-                  ? Link.to("Dead letters", Urls.group(group.getName(), "dead-letters"))
-                  : null));
-    }
-    stalled(request, described).ifPresent(problems::add);
+    List<Alert> problems = problems(described);
+    stalled(request, described).filter(_ -> !group.hasQueue()).ifPresent(problems::add);
     return page(request, described)
-        .add(tiles(group, total))
+        .add(
+            group.hasQueue()
+                ? QueueViews.addCounts(Facts.tiles(), group)
+                : tiles(group, Lag.of(group, described.getPartitionsList())))
         .add(Region.stack("problems", problems))
         .add(charts(described.getLagHistoryList()))
-        .add(partitions(request, described).paged(request.url()));
+        .add(partitionTable(request, described).paged(request.url()));
   }
 
   static Facts tiles(Group group, Lag total) {
@@ -219,7 +232,9 @@ public final class GroupViews {
             Formats.kind(group.getKind()) + " protocol");
   }
 
-  private static List<Alert> problems(Lag total, List<PartitionLag> partitions) {
+  static List<Alert> problems(GroupServiceDescribeResponse described) {
+    List<PartitionLag> partitions = described.getPartitionsList();
+    Lag total = Lag.of(described.getGroup(), partitions);
     List<Alert> alerts = new ArrayList<>();
     if (total.deletedUnread() > 0) {
       alerts.add(
@@ -306,7 +321,7 @@ public final class GroupViews {
             .line("Behind", sample -> sample.getLagTime().getSeconds()));
   }
 
-  private static Table<PartitionLag> partitions(
+  private static Table<PartitionLag> partitionTable(
       Request request, GroupServiceDescribeResponse described) {
     Group group = described.getGroup();
     Map<String, String> clients = new HashMap<>();
@@ -324,7 +339,7 @@ public final class GroupViews {
             .number("High watermark", one -> Cell.id(one.getHighWatermark()))
             .minor()
             .number(
-                "Lag",
+                group.hasQueue() ? "Unfinished" : "Lag",
                 one ->
                     one.getOfflineReason().isEmpty()
                         ? Lag.of(group, List.of(one)).records()
@@ -334,8 +349,8 @@ public final class GroupViews {
             .number("Unread deleted in", one -> Lag.of(group, List.of(one)).untilDeletion())
             .minor();
     if (group.hasTotalInFlightRecords()) {
-      table.number("In flight", one -> Cell.count(one.getInFlightRecords()));
-      table.number("Delayed", one -> Cell.count(one.getDelayedRecords())).minor();
+      table.number("Running", one -> Cell.count(one.getInFlightRecords()));
+      table.number("Retrying", one -> Cell.count(one.getDelayedRecords()));
     }
     return table
         .actions(one -> actions(group, one))
@@ -371,22 +386,26 @@ public final class GroupViews {
 
   public static Page members(Request request) {
     GroupServiceDescribeResponse described = describe(request);
-    return page(request, described)
-        .add(
-            new Table<>("members", described.getMembersList())
-                .text("Client", member -> Cell.text(member.getClientId()))
-                .text("State", GroupViews::state)
-                .text("Host", member -> Cell.code(member.getHost()))
-                .minor()
-                .text("Partitions", GroupViews::assignment)
-                .text("Member id", member -> Cell.code(member.getId()))
-                .minor()
-                .text("Instance id", member -> Cell.text(member.getInstanceId()))
-                .minor()
-                .number("Last seen", member -> Cell.duration(member.getSessionAge()))
-                .minor()
-                .ifEmpty("No consumer of this group is running. Its offsets are kept.")
-                .paged(request.url()));
+    Page page = page(request, described);
+    if (described.getGroup().hasQueue()) {
+      page.add(QueueViews.addCounts(Facts.tiles(), described.getGroup()));
+      page.add(new Alert(Tone.NEUTRAL, "All HTTP workers of a topic share one member."));
+    }
+    return page.add(
+        new Table<>("members", described.getMembersList())
+            .text("Client", member -> Cell.text(member.getClientId()))
+            .text("State", GroupViews::state)
+            .text("Host", member -> Cell.code(member.getHost()))
+            .minor()
+            .text("Partitions", GroupViews::assignment)
+            .text("Member id", member -> Cell.code(member.getId()))
+            .minor()
+            .text("Instance id", member -> Cell.text(member.getInstanceId()))
+            .minor()
+            .number("Last seen", member -> Cell.duration(member.getSessionAge()))
+            .minor()
+            .ifEmpty("No consumer of this group is running. Its offsets are kept.")
+            .paged(request.url()));
   }
 
   /** Such as {@code orders:0-3,7 payments:1}, which {@code group reset --topic} reads. */
@@ -435,11 +454,12 @@ public final class GroupViews {
   public static Dialog askDelete(Request request) {
     String name = request.query("group");
     GroupServiceDeleteResponse validated = delete(request, true);
+    String offsets = Counted.grouped(validated.getOffsetsCount(), "committed offset");
     return new Dialog("Delete group " + name + "?", Urls.group(name, "lag"))
         .text(
             "This deletes %s. %s It cannot be undone."
                 .formatted(
-                    Counted.grouped(validated.getOffsetsCount(), "committed offset"),
+                    describe(request).getGroup().hasQueue() ? "the state of its jobs" : offsets,
                     validated.getWarningsCount() == 0
                         ? "Its consumers then start where their reset policy says."
                         : String.join(" ", validated.getWarningsList())))

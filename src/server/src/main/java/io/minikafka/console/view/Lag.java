@@ -116,6 +116,10 @@ public final class Lag {
     return group;
   }
 
+  boolean isQueue() {
+    return group.hasQueue();
+  }
+
   String name() {
     return group.getName();
   }

@@ -9,6 +9,7 @@ import io.minikafka.admin.v1.BrokerServiceDescribeRequest;
 import io.minikafka.admin.v1.BrokerServiceDescribeResponse;
 import io.minikafka.admin.v1.BrokerServiceGrpc;
 import io.minikafka.admin.v1.ClusterServiceDescribeResponse;
+import io.minikafka.admin.v1.QueueStatus;
 import io.minikafka.admin.v1.Topic;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Alert;
@@ -21,6 +22,7 @@ import io.minikafka.console.ui.Region;
 import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +41,7 @@ public final class OverviewView {
     boolean hasGroups = described.map(broker -> broker.getCounts().hasGroups()).orElse(true);
     List<Lag> groups = hasGroups ? Lag.ofAllGroups(request, _ -> true) : List.of();
     List<Alert> alerts = Attention.alerts(request);
-    Block tables = Region.row("tables", furthestBehind(groups, hasGroups), largest(topics));
+    Block tables = tables(groups, hasGroups, topics);
     var page = new Page("Overview").refreshing();
     if (described.isEmpty()) {
       return page.add(
@@ -113,6 +115,27 @@ public final class OverviewView {
             .line("Out", BrokerSample::getFetchedRecordsPerSecond),
         Chart.of("Disk", "bytes", history, BrokerSample::getAt)
             .line("Logs", BrokerSample::getLogBytes));
+  }
+
+  /** Queues with failed jobs come first. Their lag would hide those, so it is not shown. */
+  private static Block tables(List<Lag> groups, boolean known, List<Topic> topics) {
+    List<Lag> queues =
+        Lag.furthestBehindFirst(groups.stream().filter(Lag::isQueue)).stream()
+            .sorted(
+                Comparator.comparing(lag -> lag.group().getQueue().getCounts().getFailed() == 0))
+            .toList();
+    List<Lag> others = groups.stream().filter(lag -> !lag.isQueue()).toList();
+    List<Block> rows = new ArrayList<>();
+    if (!queues.isEmpty()) {
+      var table =
+          new Table<>("queues", queues)
+              .title("Queues")
+              .text("Queue", lag -> Urls.groupLink(lag.name()))
+              .text("State", lag -> QueueViews.state(lag.group().getQueue()));
+      rows.add(QueueViews.addCounts(table, QueueStatus::getCounts).first(ROWS));
+    }
+    rows.add(Region.row("tables", furthestBehind(others, known), largest(topics)));
+    return new Region("lists", "rows", rows);
   }
 
   private static Block furthestBehind(List<Lag> groups, boolean known) {

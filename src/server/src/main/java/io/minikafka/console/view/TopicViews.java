@@ -388,7 +388,7 @@ public final class TopicViews {
     return page(request)
         .refreshing()
         .add(
-            GroupViews.table(groups)
+            GroupViews.table(groups, name)
                 .ifEmpty("A group appears when it subscribes to this topic or commits an offset.")
                 .paged(request.url()));
   }

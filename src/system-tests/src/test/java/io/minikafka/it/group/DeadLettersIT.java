@@ -31,7 +31,7 @@ public class DeadLettersIT {
       const cells = [...document.querySelector('tbody tr').cells]
         .filter(cell => cell.checkVisibility()).map(cell => cell.getBoundingClientRect());
       return cells.every((cell, i) => cell.right <= innerWidth && cell.height < 100
-        && (i === 0 || cell.left >= cells[i - 1].right - 1));
+        && (i === 0 || cell.left >= cells[i - 1].right - 1 || cell.top >= cells[i - 1].bottom));
       """;
 
   @TempDir Path dir;
@@ -109,35 +109,22 @@ public class DeadLettersIT {
       reject(rig, 3);
       browser
           .open("/ui/groups/lag?group=g")
-          .sees("3 failed records waiting")
-          .press("Dead letters")
-          .sees("does not exist", "Failed records");
-      browser
-          .pressIn("jobs 0:0", "Send back")
-          .seesIn("dialog", "dead letter jobs:0:0")
-          .press("Send back")
-          .sees("Sent 1 dead letter back.");
+          .sees("3 failed jobs waiting for the dead-letter topic", "does not exist");
+      browser.pressIn("jobs:0:0", "Send back").seesIn("dialog", "--letter jobs:0:0");
+      browser.press("Send back").sees("Sent 1 job back.");
       createDeadLetterTopic(rig);
-      browser
-          .sees("jobs 0:3", "Offset rejected by client.", "Send all back")
-          .screenshot("dead-letters");
-      browser
-          .pressIn("jobs 0:2", "Send back")
-          .seesIn("dialog", "dead letter 0:1")
-          .press("Send back")
-          .sees("Sent 1 dead letter back.");
-      browser
-          .press("Send all back")
-          .seesIn("dialog", "Send 2 dead letters back")
-          .press("Send back")
-          .sees("Sent 2 dead letters back.");
+      browser.await("three letters", () -> browser.count("#jobs td .button") == 3);
+      browser.pressIn("jobs:0:2", "Send back").seesIn("dialog", "--letter 0:1");
+      browser.press("Send back").sees("Sent 1 job back.");
+      browser.press("Send all failed back").seesIn("dialog", "Send 2 failed jobs back");
+      browser.press("Send back").sees("Sent 2 jobs back.");
 
       rig.ok("topic", "create", "shop-orders");
       rig.produce("shop-orders", 0, 1200);
       rig.ok("group", "reset", "billing", "--topic", "shop-orders", "--to-offset", "7", "--yes");
       for (String group : List.of("billing", "g")) {
         browser
-            .open("/ui/groups/lag?group=" + group)
+            .open("/ui/groups/partitions?group=" + group)
             .sees("Committed")
             .emulatePhone("group-" + group);
         assertEquals(true, browser.script(ROW_IS_READABLE), group);
