@@ -201,7 +201,8 @@ public final class TransactionTable {
 
   /** The start times alone would miss two transactions in the same millisecond. */
   private static boolean isUsedAgain(Transaction before, Transaction after) {
-    boolean begins = !before.state().isOpen() && after.state().isOpen();
+    boolean begins =
+        before.state() != TransactionState.ONGOING && after.state() == TransactionState.ONGOING;
     return before.startedMs() >= 0 && (begins || before.startedMs() != after.startedMs());
   }
 

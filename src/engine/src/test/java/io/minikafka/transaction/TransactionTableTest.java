@@ -19,6 +19,20 @@ class TransactionTableTest {
     assertEquals("once-0", table.nextToEvict().orElseThrow().id());
   }
 
+  /** A completion is stored late or never, so a replay can go from a decision to the next begin. */
+  @Test
+  void aReplayWithoutTheCompletionReusesAnIdToo() {
+    transact("busy", 1, 0);
+    Transaction first = table.find("busy").orElseThrow().ongoing(1).decided(true, 1);
+    Transaction second = first.completed().ongoing(1);
+    List.of(first, second, second.decided(true, 1).completed()).forEach(table::put);
+    for (int i = 0; i < 4; i++) {
+      transact("once-" + i, 2 + i, 1);
+    }
+
+    assertEquals("once-0", table.nextToEvict().orElseThrow().id());
+  }
+
   private void transact(String id, long wallMs, int transactions) {
     var value =
         new Transaction(
