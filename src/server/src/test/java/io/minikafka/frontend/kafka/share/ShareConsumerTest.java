@@ -144,6 +144,8 @@ class ShareConsumerTest {
 
   @Test
   void lagResetAndBackupKnowTheFinishedRecords(@TempDir Path restored) throws Exception {
+    // Without a delay, the worker's next fetch could take the released record again.
+    broker.restart("group.defaults", "share.retry.backoff.ms=60000");
     produce(List.of("a", "b", "c"));
     try (var worker = worker(EXPLICIT)) {
       var records = take(worker);
@@ -164,6 +166,7 @@ class ShareConsumerTest {
     value(broker.controls().resets().undo(Caller.BROKER, "g", false, false).get());
 
     backUpAndRestore(restored);
+    broker.moveClock(60_000);
     try (var worker = worker()) {
       assertEquals(List.of("a#2"), names(take(worker)));
     }
