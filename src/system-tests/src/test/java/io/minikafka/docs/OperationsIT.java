@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Runs the {@code console} blocks of each manual page against a new broker and compares the output.
  * The commands can run the programs that the page tells the reader to save. A page that calls
- * grpcurl is skipped if grpcurl is not on the path. Without kcat, Node or Python's Kafka client,
- * the page's other commands are still checked.
+ * grpcurl or Node is skipped if that program is not on the path. Without kcat or Python's Kafka
+ * client, the page's other commands are still checked.
  *
  * <p>{@code -Dtranscripts=write} replaces outdated output in the pages, and {@code -Dpage=backup}
  * runs one page.
@@ -79,8 +79,10 @@ class OperationsIT {
   @MethodSource("pages")
   void commandsPrintWhatThePageShows(Path page) throws IOException, InterruptedException {
     Transcript transcript = new Transcript(Files.readString(page));
-    if (transcript.steps().stream().anyMatch(step -> step.line().startsWith("grpcurl "))) {
-      TestTools.require("grpcurl");
+    for (String program : List.of("grpcurl", "node")) {
+      if (transcript.steps().stream().anyMatch(step -> step.line().contains(program + " "))) {
+        TestTools.require(program);
+      }
     }
     List<String> answers = new ArrayList<>();
     List<String> different = new ArrayList<>();
@@ -111,7 +113,6 @@ class OperationsIT {
 
   private boolean lacksClient(String line) throws IOException, InterruptedException {
     return (line.contains("kcat ") && shell.run("command -v kcat").isEmpty())
-        || (line.startsWith("node ") && shell.run("command -v node").isEmpty())
         || (line.startsWith("python3 ")
             && !shell.run("python3 -c 'import confluent_kafka'").isEmpty());
   }

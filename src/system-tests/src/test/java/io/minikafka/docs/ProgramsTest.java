@@ -23,7 +23,6 @@ class ProgramsTest {
           Path.of("docs/getting-started.md"),
           Path.of("docs/develop/native-client.md"),
           Path.of("docs/develop/queues.md"),
-          Path.of("docs/develop/scheduling.md"),
           Path.of("docs/develop/transactions.md"));
 
   /** One that begins with its imports. */
@@ -43,8 +42,7 @@ class ProgramsTest {
       }
     }
     assertEquals(List.of(), problems);
-    assertEquals(
-        List.of("Orders", "Hello", "Billing", "Worker", "Reminders", "Invoices"), compiled);
+    assertEquals(List.of("Orders", "Hello", "Billing", "Worker", "Invoices"), compiled);
   }
 
   private List<String> problems(String name, String program) throws IOException {
