@@ -191,7 +191,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     if (loop.repeats()) {
       err.println(
           "note: the pipe was closed, so the next run repeats the last 1 MiB of output;"
-              + " use --max to consume only some records");
+              + " to consume only some records, use --max with a reader that reads to the end");
     } else if (loop.unreadCount() > 0) {
       err.println(
           "minikafka consume: the reader has left %s in the pipe, which the next run repeats;"

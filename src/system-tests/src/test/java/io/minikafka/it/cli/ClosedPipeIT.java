@@ -45,6 +45,7 @@ class ClosedPipeIT {
     Launcher.Result result = pipe(option + " | head -2");
     assertEquals(lines(10, 12), result.out());
     assertTrue(result.err().contains("the next run repeats"), result::err);
+    assertTrue(result.err().contains("a reader that reads to the end"), result::err);
     assertEquals(lines(10, 1000), rest());
   }
 
