@@ -22,6 +22,12 @@ public final class Amounts {
         : String.format(Locale.ROOT, "%.1f %ciB", size, SIZE_UNITS.charAt(unit));
   }
 
+  /** A configured rate. It has a larger unit only if that is exact, so that it can be set again. */
+  public static String rate(long bytesPerSecond) {
+    String size = size(bytesPerSecond);
+    return (Units.bytes(size).orElse(-1) == bytesPerSecond ? size : bytesPerSecond + " B") + "/s";
+  }
+
   /** The two largest units, down to seconds: "1h 5m". */
   public static String duration(Duration time) {
     if (time.toDays() > 0) {

@@ -128,11 +128,14 @@ class ConfirmedDialogsIT {
     create("payments", 1);
     var settings = new HashMap<>(client("payments", "transactional.id", "payer"));
     settings.remove("group.id");
+    settings.put("transaction.timeout.ms", "90500");
     try (var producer =
         new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
       producer.initTransactions();
       beginTransaction(producer);
-      browser.open("/ui/transactions").pressIn("payer", "Abort").sees("It has been open");
+      String listed = browser.open("/ui/transactions").seesIn("tbody", "payer").text("tbody");
+      assertTrue(listed.contains("90500ms"), listed);
+      browser.pressIn("payer", "Abort").sees("It has been open");
       producer.commitTransaction();
       beginTransaction(producer);
 

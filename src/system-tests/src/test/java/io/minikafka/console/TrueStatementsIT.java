@@ -59,6 +59,15 @@ class TrueStatementsIT extends SecuredConsole {
   }
 
   @Test
+  void aQuotaIsShownExactly() throws Exception {
+    setQuota("odd", 1_100_000);
+    browser.open("/ui/quotas").seesIn("tbody", "odd");
+    shot("exact-quota");
+    assertContains("odd 1100000 B/s", browser.text("tbody"));
+    assertContains("1100000 B/s", command(0, "quota list"));
+  }
+
+  @Test
   void allPagesOfASearchCountEachRecordOnce() throws Exception {
     createTopic("haystack");
     var request = LogServiceAppendRequest.newBuilder().setTopic("haystack").setPartition(0);

@@ -3,9 +3,9 @@ package io.minikafka.cli.security;
 import io.minikafka.admin.v1.Quota;
 import io.minikafka.admin.v1.QuotaServiceListRequest;
 import io.minikafka.cli.command.AdminCommand;
-import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.JsonObject;
 import io.minikafka.cli.output.Table;
+import io.minikafka.text.Amounts;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +49,7 @@ final class QuotaListCommand extends AdminCommand {
   }
 
   static String rate(long bytesPerSecond) {
-    return bytesPerSecond == 0 ? "unset" : Formats.size(bytesPerSecond) + "/s";
+    return bytesPerSecond == 0 ? "unset" : Amounts.rate(bytesPerSecond);
   }
 
   private static Table table(List<Quota> quotas) {

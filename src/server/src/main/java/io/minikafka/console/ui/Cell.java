@@ -3,7 +3,9 @@ package io.minikafka.console.ui;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Timestamp;
 import io.minikafka.cli.output.Formats;
+import io.minikafka.text.Amounts;
 import io.minikafka.text.Printable;
+import io.minikafka.text.Units;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -85,6 +87,17 @@ public record Cell(
     return of(Kind.DURATION, "", duration.getSeconds() * 1000 + duration.getNanos() / 1_000_000);
   }
 
+  /** A configured duration, which is never rounded. */
+  public static Cell exactDuration(long ms) {
+    String text = of(Kind.DURATION, "", ms).label();
+    boolean isExact = Units.duration(text).filter(shown -> shown.toMillis() == ms).isPresent();
+    return of(Kind.TEXT, isExact ? text : Units.format("duration.ms", Long.toString(ms)), ms);
+  }
+
+  public static Cell exactDuration(Duration duration) {
+    return exactDuration(duration(duration).number);
+  }
+
   /** The browser shows it in its own time zone, in a form that {@link Field#time} accepts. */
   public static Cell time(Timestamp time) {
     return of(Kind.TIME, "", Formats.instant(time).toEpochMilli());
@@ -118,7 +131,7 @@ public record Cell(
       case NONE, TEXT, CODE, BADGE, LINKS -> Printable.of(value);
       case COUNT -> grouped(number);
       case BYTES -> Formats.size(number);
-      case RATE -> Formats.size(number) + "/s";
+      case RATE -> Amounts.rate(number);
       case DURATION -> durationLabel();
       case TIME -> Instant.ofEpochMilli(number).toString();
     };

@@ -1,6 +1,5 @@
 package io.minikafka.console.view;
 
-import com.google.protobuf.Duration;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.minikafka.Names;
@@ -334,9 +333,10 @@ public final class TopicViews {
     if (number < 0 || number == Long.MAX_VALUE) {
       return UNLIMITED;
     }
-    var time =
-        Duration.newBuilder().setSeconds(number / 1000).setNanos((int) (number % 1000 * 1_000_000));
-    String rounded = (isTime ? Cell.duration(time.build()) : Cell.bytes(number)).label();
+    if (isTime) {
+      return Cell.exactDuration(number).label();
+    }
+    String rounded = Cell.bytes(number).label();
     return Units.normalize(key, rounded).equals(value) ? rounded : Units.format(key, value);
   }
 

@@ -62,7 +62,7 @@ public final class TransactionViews {
                 .number("Started", one -> Cell.time(one.getStartedAt()).when(one.hasStartedAt()))
                 .minor()
                 .number("Open for", TransactionViews::openFor)
-                .number("Timeout", one -> Cell.duration(one.getTimeout()))
+                .number("Timeout", one -> Cell.exactDuration(one.getTimeout()))
                 .minor()
                 .actions(one -> canAbort(one) ? Cell.actions(abortLink(one)) : Cell.actions())
                 .ifEmpty("One appears when a Kafka producer with a transactional.id starts.")
@@ -109,7 +109,7 @@ public final class TransactionViews {
             .add(
                 Facts.tiles()
                     .add("Open for", openFor(transaction))
-                    .add("Timeout", Cell.duration(transaction.getTimeout()))
+                    .add("Timeout", Cell.exactDuration(transaction.getTimeout()))
                     .add("Producer id", Cell.id(transaction.getProducerId()))
                     .add("Producer epoch", Cell.id(transaction.getProducerEpoch())))
             .add(
