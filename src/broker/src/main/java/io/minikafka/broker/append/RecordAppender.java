@@ -41,10 +41,10 @@ import java.util.function.LongConsumer;
  *
  * <ol>
  *   <li>{@link #begin} checks the topic and the quota, before the caller reads any record.
- *   <li>{@link #add} places, checks and charges one record. Nothing is written yet, so the caller
- *       can still refuse the whole request, and knows which record is at fault.
- *   <li>{@link #append} writes one batch for each partition, or more if the records exceed
- *       max.message.bytes. Each batch succeeds or fails as a whole.
+ *   <li>{@link #add} places and checks one record. Nothing is written yet, so the caller can still
+ *       refuse the whole request, and knows which record is at fault.
+ *   <li>{@link #append} charges the quota, and writes one batch for each partition, or more if the
+ *       records exceed max.message.bytes. Each batch succeeds or fails as a whole.
  * </ol>
  */
 public final class RecordAppender {
@@ -141,7 +141,8 @@ public final class RecordAppender {
 
   /**
    * Makes a failure in one partition also stop the later records of the others, for a caller that
-   * resumes at the first failed record.
+   * resumes at the first failed record. Each record is charged when it is added, so that the caller
+   * can stop at the quota.
    */
   public RecordAppender ordered() {
     isOrdered = true;
@@ -258,7 +259,9 @@ public final class RecordAppender {
     batch.entries.add(entry.order(ByteOrder.LITTLE_ENDIAN));
     batch.bytes += added;
     bytes += added;
-    charge.accept(added);
+    if (isOrdered) {
+      charge.accept(added);
+    }
   }
 
   /**
@@ -287,6 +290,9 @@ public final class RecordAppender {
       batches.forEach(
           batch -> batch.outcome.complete(_ -> new AppendedRecord.Checked(batch.to.number())));
     } else {
+      if (!isOrdered) {
+        charge.accept(batches.stream().mapToLong(batch -> batch.bytes).sum());
+      }
       // An exception must not make the caller free the memory of appends that have started.
       List<CheckedBatch> joined = batches.stream().map(batch -> batch.join(memory)).toList();
       Map<Integer, Refusal> failures = new ConcurrentHashMap<>();
