@@ -82,6 +82,7 @@ final class JobFetch<H> implements ShareFetch.TokenWorker {
   private @Nullable Result<List<Receipt>> settled;
 
   private @Nullable ShareFetch fetch;
+  private boolean abandoned;
   private boolean finished;
 
   private record Found<H>(long offset, H head, int valueAt, int valueBytes) {}
@@ -130,8 +131,12 @@ final class JobFetch<H> implements ShareFetch.TokenWorker {
     }
   }
 
+  /** Waits for the settlements' result, because only that tells which error texts to keep. */
   void abandon() {
-    finish(new Reply.Abandoned<>());
+    abandoned = true;
+    if (settled != null) {
+      finish(new Reply.Abandoned<>());
+    }
   }
 
   /** The rights to this group and topic must not reach others. A deleted topic has no locks. */
@@ -221,6 +226,10 @@ final class JobFetch<H> implements ShareFetch.TokenWorker {
   public Optional<ShareResponse.Fetched> onResult(GroupResult result) {
     if (result instanceof ShareResponse.Settled both) {
       settled = settlements.onSettled(both);
+      if (abandoned) {
+        abandon();
+        return Optional.empty();
+      }
       return both.taken();
     }
     return Optional.of((ShareResponse.Fetched) result);

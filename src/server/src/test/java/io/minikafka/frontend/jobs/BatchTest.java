@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -245,6 +246,34 @@ class BatchTest {
         List.of("", "", "", "timeout ?", "e".repeat(1024)),
         receipts.stream().map(BatchTest::errorOf).toList());
     assertEquals(204, server.post("/v1/receipts/" + receipts.get(1) + "/accept", "").statusCode());
+  }
+
+  @Test
+  void disconnectDuringTheFsyncKeepsTheErrorAndUsesNoAttempt() throws Exception {
+    ok(send(each(2, "{\"value\":\"%d\"}")));
+    String receipt = receipts(work(1, "")).getFirst();
+    String body = "{\"reject\":[{\"receipt\":\"%s\",\"error\":\"why\"}]}".formatted(receipt);
+    String request =
+        "POST %s HTTP/1.1\r\nHost: h\r\nContent-Length: %d\r\n\r\n%s"
+            .formatted(workPath(), body.length(), body);
+    var reached = new CompletableFuture<Void>();
+    var release = new CompletableFuture<Void>();
+    broker.beforeFsync(() -> {
+      reached.complete(null);
+      release.join();
+    });
+    try (Socket socket = server.open(request)) {
+      Poll.await(reached::isDone);
+      socket.shutdownOutput();
+      assertEquals(-1, socket.getInputStream().read());
+      // The server's only event loop ends the call before it finishes this request.
+      assertEquals(404, server.post("/v1/topics/missing/batch", "").statusCode());
+    } finally {
+      release.complete(null);
+    }
+
+    assertEquals(List.of("1#1"), names(ok(server.post(workPath() + "?wait=20s", ""))));
+    assertEquals("why", errorOf(receipt));
   }
 
   @Test
