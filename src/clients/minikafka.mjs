@@ -656,6 +656,9 @@ class Connection {
    */
   constructor(urls, { user, password = "", token, ca, cert, key, onError = printError }) {
     if (urls.length === 0) fail("A queue needs a URL");
+    for (const [name, pem] of Object.entries({ ca, cert, key })) {
+      if (pem && !String(pem).includes("-----BEGIN")) fail(`${name} must be PEM text, such as readFileSync(path), not a path`);
+    }
     this.#brokers = urls.map((text) => {
       const url = URL.parse(text);
       if (!url || !/^https?:$/.test(url.protocol)) return fail("The URL must look like http://localhost:8080");

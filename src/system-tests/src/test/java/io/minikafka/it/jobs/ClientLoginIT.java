@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -98,6 +99,15 @@ class ClientLoginIT {
       assertFalse(wrongPassword.toString().contains("guess"));
       assertContains("(403 from ", noRight.awaitExit(1));
       assertContains("certificate", wrongCa.finish().events("failed"));
+    }
+  }
+
+  @Test
+  void nodeRefusesAPathInPlaceOfACertificate(@TempDir Path dir) throws Exception {
+    // The driver passes the file's content.
+    Path file = Files.writeString(dir.resolve("ca"), "ca.crt");
+    try (var sender = start(Language.NODE, Map.of("ca", file.toString(), "group", "mailers"))) {
+      assertContains("ca must be PEM text", sender.awaitExit(1));
     }
   }
 
