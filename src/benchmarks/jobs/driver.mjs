@@ -71,7 +71,8 @@ const steps = {
     const began = performance.now();
     for (let n = 0; n < jobs; n++) {
       const due = began + n * INTERVAL_MS;
-      if (due > performance.now()) await sleep(due - performance.now());
+      const waitMs = due - performance.now();
+      if (waitMs > 0) await sleep(waitMs);
       sends.push(queue.send({ n, due: Math.min(due + 1, performance.now()), text }));
     }
     await Promise.all([...sends, worker.all]);
