@@ -449,7 +449,12 @@ public final class Fetcher implements FetchPlan<List<PartitionData>> {
           if (plan.spills) {
             scratch.acquire();
           }
-          Optional<PartitionData> response = copy(at, partition, entries, read.aborted(), plan);
+          Optional<PartitionData> response;
+          try {
+            response = copy(at, partition, entries, read.aborted(), plan);
+          } catch (CorruptEntryException e) {
+            return onCorruption(at, partition, e);
+          }
           if (response.isPresent()) {
             return response.get();
           }
@@ -467,6 +472,22 @@ public final class Fetcher implements FetchPlan<List<PartitionData>> {
       }
     }
     return noRecords(at, partition);
+  }
+
+  /**
+   * Lets the log record the corruption that an encoder has found, so that it is reported and can be
+   * repaired. A read of one byte makes the log verify the entry, which may scan its segment.
+   */
+  private PartitionData onCorruption(Position at, Partition partition, CorruptEntryException found)
+      throws IOException {
+    if (!onWorker) {
+      needsWorker = true;
+      return noRecords(at, partition);
+    }
+    if (partition.read(found.offset(), 1, true) instanceof ReadResult.Entries entries) {
+      entries.blob().release();
+    }
+    throw found;
   }
 
   /** Decides how the entries get into the response, and changes nothing. */

@@ -36,6 +36,12 @@ final class NativeRecords implements ShareFormat {
   private static final int MAX_BYTES = 1 << 20;
 
   /**
+   * The first record is always whole. A limit of 1 would make the log verify it too, which needs a
+   * worker thread.
+   */
+  private static final int ONE_RECORD_BYTES = 2;
+
+  /**
    * How many gaps (offsets without records) one fetch reads past. Each batch of an aborted
    * transaction is a gap, and a fetch for each would cost an fsync.
    */
@@ -65,11 +71,11 @@ final class NativeRecords implements ShareFormat {
     this.maxRecords = Math.clamp((long) fitting, 1, wanted);
   }
 
-  /** A read of one byte returns one whole record. */
   @Override
   public Fetcher.Limits limits(int maxBytes, long overheadBytes, Isolation isolation) {
     return maxRecords == 1
-        ? new Fetcher.Limits(0, 0, 1, overheadBytes, Fetcher.Api.ONE_RECORD, true, isolation)
+        ? new Fetcher.Limits(
+            0, 0, ONE_RECORD_BYTES, overheadBytes, Fetcher.Api.ONE_RECORD, true, isolation)
         : new Fetcher.Limits(0, 0, MAX_BYTES, overheadBytes, Fetcher.Api.NATIVE, true, isolation);
   }
 

@@ -14,6 +14,7 @@ import io.minikafka.broker.jobs.Receipt;
 import io.minikafka.broker.queue.JobErrors;
 import io.minikafka.caller.Caller;
 import io.minikafka.net.BufferLeaks;
+import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.security.quota.Quotas;
 import io.minikafka.suite.Poll;
 import io.vertx.core.json.JsonArray;
@@ -219,6 +220,12 @@ class BatchTest {
     assertEquals(List.of("first#1"), names(first));
     assertEquals(List.of(), names(work(10, JsonObject.of("accept", receipts(first)).encode())));
     assertError(503, "Cannot read offset 1", server.post(workPath() + "?max=10&wait=0", ""));
+
+    // A repair needs the log to know of the corruption, as do doctor and the alert.
+    var logs = broker.controls().logs();
+    JobError.orThrow(logs.repair(Caller.BROKER, topic, 0, RepairAction.SKIP, 1, false).get());
+    ok(send("{\"value\":\"later\"}"));
+    assertEquals(List.of("later#1"), names(work(10, "")));
   }
 
   @Test
