@@ -6,7 +6,6 @@ import io.minikafka.admin.v1.FoundRecord;
 import io.minikafka.admin.v1.QueueCounts;
 import io.minikafka.admin.v1.QueueJob;
 import io.minikafka.admin.v1.QueueJobError;
-import io.minikafka.admin.v1.QueueJobFailure;
 import io.minikafka.admin.v1.QueueJobPosition;
 import io.minikafka.admin.v1.QueueJobState;
 import io.minikafka.admin.v1.QueueStatus;
@@ -108,20 +107,19 @@ public final class QueueOutput {
   /** Why the job has failed, and its last error text; may be empty. */
   public static String error(QueueJob job) {
     QueueJobError last = job.getLastError();
+    // A finished job has no attempt, and its text must not look like its result.
+    boolean isEarlier = last.getAttempt() > 0 && last.getAttempt() != job.getAttempt();
     String text =
-        job.hasLastError() && last.getAttempt() < job.getAttempt()
-            ? "attempt %d: %s".formatted(last.getAttempt(), last.getText())
-            : last.getText();
+        isEarlier ? "attempt %d: %s".formatted(last.getAttempt(), last.getText()) : last.getText();
     String reason =
         switch (job.getFailure()) {
           case QUEUE_JOB_FAILURE_REJECTED -> "rejected";
           case QUEUE_JOB_FAILURE_EXHAUSTED -> "out of attempts";
+          case QUEUE_JOB_FAILURE_EXPIRED -> "out of attempts, and its last lock expired";
           case QUEUE_JOB_FAILURE_DELETED -> "deleted before its next attempt";
-          default -> "";
+          case QUEUE_JOB_FAILURE_UNSPECIFIED, UNRECOGNIZED -> "";
         };
-    if (text.isEmpty() && job.getFailure() == QueueJobFailure.QUEUE_JOB_FAILURE_EXHAUSTED) {
-      return reason + "; its lock expired, or no error text is kept";
-    }
-    return reason.isEmpty() || text.isEmpty() ? reason + text : reason + ": " + text;
+    String separator = isEarlier ? "; " : ": ";
+    return reason.isEmpty() || text.isEmpty() ? reason + text : reason + separator + text;
   }
 }
