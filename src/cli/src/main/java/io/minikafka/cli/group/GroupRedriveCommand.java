@@ -91,8 +91,12 @@ final class GroupRedriveCommand extends ChangeCommand {
     }
     if (counts.sent() < ranges.size()) {
       throw new IOException(
-          "%d of the given letters are not this group's, or were sent back before"
-              .formatted(ranges.size() - counts.sent()));
+          "%d of the given letters are not this group's, or were sent back before%s"
+              .formatted(
+                  ranges.size() - counts.sent(),
+                  ranges.stream().allMatch(range -> range.getTopic().isEmpty())
+                      ? ""
+                      : "; if 'group jobs' shows a letter for the job, pass that instead"));
     }
     return 0;
   }

@@ -84,6 +84,8 @@ public class DeadLettersIT {
       assertEquals(
           "would send 3 dead letters back to group g\n",
           rig.ok("group", "redrive", "g", "--dry-run"));
+      assertFails(
+          1, "shows a letter", rig.run("group", "redrive", "g", "--letter", "jobs:0:4", "--yes"));
       rig.ok("group", "redrive", "g", "--letter", "0:1", "--yes");
       assertFails(
           1, "sent back before", rig.run("group", "redrive", "g", "--letter", "0:1", "--yes"));
