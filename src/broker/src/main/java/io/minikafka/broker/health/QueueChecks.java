@@ -44,7 +44,7 @@ final class QueueChecks {
       found.add(
           risky(
               "recover/alerts.md#minikafkaqueuewithoutworker",
-              "Queue %s has jobs that have waited %s without a worker."
+              "Queue %s has jobs without a worker; the oldest was added %s ago."
                   .formatted(name, Amounts.duration(Duration.ofMillis(group.unattendedMs()))),
               "Start its workers. 'minikafka group describe GROUP' shows the topics."));
     }

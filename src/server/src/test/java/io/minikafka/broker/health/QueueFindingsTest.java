@@ -56,7 +56,7 @@ class QueueFindingsTest {
   void jobsWithoutAWorkerAreReportedAfterFiveMinutes() throws Exception {
     assertEquals(List.of(), findings());
     moveClock(Duration.ofMinutes(10));
-    assertFindsOnly("Queue workers has jobs that have waited 10m");
+    assertFindsOnly("Queue workers has jobs without a worker; the oldest was added 10m");
     try (var worker = worker()) {
       take(worker);
       assertEquals(List.of(), findings(), "running jobs are neither unattended nor behind");
