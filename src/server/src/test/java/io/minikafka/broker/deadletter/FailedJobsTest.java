@@ -117,6 +117,22 @@ class FailedJobsTest {
   }
 
   @Test
+  void letterOfADeletedRecordIsStillAFailedJob() throws Exception {
+    useLetters("g", DLQ);
+    produce(2);
+    work("g", 2, _ -> true);
+    await(() -> queues().written() == 2);
+
+    deleteRecords("t", 1);
+
+    assertEquals(List.of(1L, 0L), offsets(listAll(100)));
+    Redriven sent = redrive(List.of(), false);
+    assertEquals(List.of(1, 1), List.of(sent.originals(), sent.missing()));
+    assertEquals(List.of(0L), offsets(listAll(100)));
+    assertEquals(1, count());
+  }
+
+  @Test
   void groupsThatShareADeadLetterTopicCountOnlyTheirOwnLetters() throws Exception {
     useLetters("g", DLQ);
     useLetters("other", DLQ);

@@ -85,6 +85,11 @@ public final class DefaultDeployment implements AutoCloseable {
     return new Operator(leader().adminAddress()).run(0, command);
   }
 
+  /** Runs an admin command that the broker must refuse. */
+  public String runRefused(String command) throws Exception {
+    return new Operator(leader().adminAddress()).run(1, command);
+  }
+
   public void terminateLeader() throws Exception {
     terminate(leader().node());
     awaitSuccessor();

@@ -13,8 +13,11 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
 
 /**
  * A client of the topic {@code jobs} and its group {@code workers}. Like the manual's workers, it
@@ -23,6 +26,8 @@ import java.util.Optional;
  */
 public final class HttpWorker implements AutoCloseable {
   public record Job(String value, int attempt, String receipt, Duration lock) {}
+
+  private static final Pattern RECEIPT = Pattern.compile("\"receipt\":(\"[^\"]+\")");
 
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -56,6 +61,30 @@ public final class HttpWorker implements AutoCloseable {
   /** Returns the status: 204, or 410 if the lock is gone. */
   public int settle(Job job, String action) throws InterruptedException {
     return post("receipts/" + job.receipt + "/" + action, "").statusCode();
+  }
+
+  /** Sends and takes an even number of jobs in one batch, and rejects every other one. */
+  public void sendAndRejectHalf(int jobs, String error) throws InterruptedException {
+    String values = String.join(",", Collections.nCopies(jobs, "{\"value\":\"bulk\"}"));
+    batch("topics/jobs/batch", "{\"jobs\":[" + values + "]}");
+    String taken = batch("groups/workers/topics/jobs/work?wait=20s&max=" + jobs, "{}");
+    List<String> receipts = RECEIPT.matcher(taken).results().map(found -> found.group(1)).toList();
+    assertEquals(jobs, receipts.size(), taken);
+    var accepted = new StringJoiner(",");
+    var rejected = new StringJoiner(",");
+    for (int i = 0; i < jobs; i += 2) {
+      accepted.add(receipts.get(i));
+      rejected.add("{\"receipt\":%s,\"error\":\"%s\"}".formatted(receipts.get(i + 1), error));
+    }
+    batch(
+        "groups/workers/topics/jobs/work?max=0",
+        "{\"accept\":[%s],\"reject\":[%s]}".formatted(accepted, rejected));
+  }
+
+  private String batch(String path, String body) throws InterruptedException {
+    HttpResponse<String> response = post(path, body);
+    assertEquals(200, response.statusCode(), response::body);
+    return response.body();
   }
 
   private HttpResponse<String> post(String path, String body) throws InterruptedException {

@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,6 +38,9 @@ import org.junit.jupiter.api.io.TempDir;
 class QueueUpgradeIT {
   /** The jobs of each state that one release adds. Together they have the ranges of three pages. */
   private static final int JOBS_PER_STATE = 20;
+
+  /** More than a group keeps in memory. */
+  private static final int SCATTERED_FAILURES = 10_500;
 
   private enum State {
     WAITING,
@@ -108,6 +113,57 @@ class QueueUpgradeIT {
     assertEquals(Optional.empty(), worker.next(Duration.ZERO));
     deployment.run("group resume workers");
     finishWaitingJobs();
+  }
+
+  @Test
+  void controlsErrorTextsAndManyFailuresKeepTheWayBack() throws Exception {
+    deployment.start(Setup.SINGLE, previous);
+    worker = deployment.newWorker();
+    deployment.run("topic create jobs");
+    settle(sendAndTake(), "accept", State.FINISHED);
+    deployment.replaceBrokers(Node.launcher());
+    for (String command :
+        List.of(
+            "group pause workers",
+            "group alter workers --config share.ordered=true",
+            "group alter workers --config share.max.deliveries.per.second=5")) {
+      assertContains("upgrade finalize", deployment.runRefused(command));
+    }
+    failScatteredJobs();
+    assertFalse(deployment.run("group jobs workers --max 1").contains("no mailbox"));
+    String counts = deployment.run("group describe workers");
+
+    deployment.replaceBrokers(previous);
+    assertContains("rejected", deployment.run("group dead-letters workers"));
+    finishWaitingJobs();
+
+    deployment.replaceBrokers(Node.launcher());
+    assertEquals(failedCount(counts), failedCount(deployment.run("group describe workers")));
+    deployment.run("upgrade finalize --yes");
+    failScatteredJobs();
+    deployment.killLeader();
+    long failed = failedCount(counts) + SCATTERED_FAILURES;
+    assertEquals(failed, failedCount(deployment.run("group describe workers")));
+    assertContains("no mailbox", deployment.run("group jobs workers --max 1"));
+    assertContains(
+        "\"purgedJobs\":" + failed,
+        deployment.run("group purge workers --failed --yes --output json"));
+  }
+
+  private void failScatteredJobs() throws Exception {
+    for (int failed = 0; failed < SCATTERED_FAILURES; failed += 250) {
+      worker.sendAndRejectHalf(500, "no mailbox");
+    }
+  }
+
+  private static long failedCount(String description) {
+    Matcher count = Pattern.compile("([\\d,]+) failed").matcher(description);
+    assertTrue(count.find(), description);
+    return Long.parseLong(count.group(1).replace(",", ""));
+  }
+
+  private static void assertContains(String expected, String output) {
+    assertTrue(output.contains(expected), output);
   }
 
   private void upgradeGoBackAndFinalize(Setup setup) throws Exception {
@@ -244,7 +300,6 @@ class QueueUpgradeIT {
   }
 
   private void assertFormat(String format) throws Exception {
-    String status = deployment.run("upgrade status");
-    assertTrue(status.contains(format), status);
+    assertContains(format, deployment.run("upgrade status"));
   }
 }
