@@ -141,7 +141,7 @@ public class TestDataPlane implements AutoCloseable {
 
   /** Opens sessions on a variant of {@link #data}. */
   public final DataSessions sessionsOf(DataPlane variant) {
-    var errors = new JobErrors(topics, variant.worker(), InstantSource.system());
+    var errors = new JobErrors(topics, variant.worker(), InstantSource.system(), _ -> {});
     return new DataSessions(variant, parkedFetches, new Replays(1), shareFetches, errors);
   }
 

@@ -60,7 +60,6 @@ class QueueControlTest {
             "g",
             List.of(new QueueStatus.Topic("t", waiting, false)),
             OptionalLong.empty(),
-            OptionalLong.of(5),
             OptionalLong.empty()),
         status());
 
@@ -68,10 +67,8 @@ class QueueControlTest {
     driver.settle(0, TOKEN, Action.FINISH);
     driver.advance(ShareDriver.SESSION_MS - 1);
     assertTrue(status().topics().getFirst().hasWorkers());
-    assertEquals(OptionalLong.empty(), status().idleSinceMs());
     driver.advance(1);
     assertFalse(status().topics().getFirst().hasWorkers());
-    assertEquals(OptionalLong.of(driver.nowMs), status().idleSinceMs());
   }
 
   @Test

@@ -50,12 +50,7 @@ final class SomeLag {
             group, GroupSummary.State.STABLE, 1, "simple", 1, 0, GroupSummary.Kind.SHARE, "share");
     var topic = new QueueStatus.Topic("t", new JobCounts(7, inFlight, 3, 4, false), false);
     var queue =
-        new QueueStatus(
-            group,
-            List.of(topic),
-            OptionalLong.of(1_000),
-            OptionalLong.empty(),
-            OptionalLong.of(4_000));
+        new QueueStatus(group, List.of(topic), OptionalLong.of(1_000), OptionalLong.of(4_000));
     return new GroupLag(
         summary,
         Long.MAX_VALUE,

@@ -116,10 +116,6 @@ public final class JobErrors {
     void claim(long bytes) throws IOException;
   }
 
-  public JobErrors(Topics topics, Executor worker, InstantSource wallClock) {
-    this(topics, worker, wallClock, _ -> {});
-  }
-
   public JobErrors(Topics topics, Executor worker, InstantSource wallClock, Space space) {
     this.space = space;
     this.topics = topics;
@@ -131,11 +127,6 @@ public final class JobErrors {
     return SettingChange.set(key.key(), value.toString());
   }
 
-  /** Whether texts are kept, which needs a finalized upgrade. */
-  public boolean isAvailable() {
-    return topics.formatVersion() >= FormatVersion.QUEUES;
-  }
-
   /**
    * Keeps the start of a text, unless it is blank. Call it after the release or reject has
    * succeeded. Never blocks or fails.
@@ -145,7 +136,8 @@ public final class JobErrors {
   public synchronized void record(
       String group, PartitionId partition, long offset, int attempt, String text) {
     int waitingBytes = bytesOf(waiting);
-    if (text.isBlank() || !isAvailable() || waitingBytes >= MAX_WAITING_BYTES) {
+    boolean isFinalized = topics.formatVersion() >= FormatVersion.QUEUES;
+    if (text.isBlank() || !isFinalized || waitingBytes >= MAX_WAITING_BYTES) {
       return;
     }
     byte[] key = new Key(group, partition, offset).encode();

@@ -9,15 +9,10 @@ import java.util.function.Predicate;
  *
  * @param topics those in which it has offsets, sorted by name. A group with several counts its dead
  *     letters under the dead-letter topic.
- * @param idleSinceMs when its last member left, or it was created; empty while it has members
  * @param lastFailureMs when the newest of its failed jobs failed, unless that awaits its letter
  */
 public record QueueStatus(
-    String group,
-    List<Topic> topics,
-    OptionalLong pausedAtMs,
-    OptionalLong idleSinceMs,
-    OptionalLong lastFailureMs) {
+    String group, List<Topic> topics, OptionalLong pausedAtMs, OptionalLong lastFailureMs) {
   /**
    * @param counts without the waiting and retrying jobs of offline partitions
    * @param hasWorkers whether a job is running, or a member subscribes to the topic. HTTP workers
@@ -28,7 +23,7 @@ public record QueueStatus(
   /** Keeps only the matching topics. */
   public QueueStatus only(Predicate<String> topic) {
     List<Topic> kept = topics.stream().filter(one -> topic.test(one.name)).toList();
-    return new QueueStatus(group, kept, pausedAtMs, idleSinceMs, lastFailureMs);
+    return new QueueStatus(group, kept, pausedAtMs, lastFailureMs);
   }
 
   public boolean hasWorkers() {

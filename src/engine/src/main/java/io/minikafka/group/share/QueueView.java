@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -88,7 +87,6 @@ public final class QueueView {
         group.name,
         List.copyOf(topics),
         config.pausedAtMs(),
-        group.isInUse() ? OptionalLong.empty() : OptionalLong.of(group.saved.emptySinceMs()),
         failures.stream().mapToLong(PartitionFailures::newestMs).filter(at -> at > 0).max());
   }
 

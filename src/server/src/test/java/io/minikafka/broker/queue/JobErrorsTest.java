@@ -97,7 +97,7 @@ class JobErrorsTest {
   void textsBeyondTheMemoryLimitAreLostWhileTheWriteStalls() {
     List<Runnable> stalled = new ArrayList<>();
     Executor worker = stalled::add;
-    var errors = new JobErrors(broker.data().topics(), worker, InstantSource.system());
+    var errors = new JobErrors(broker.data().topics(), worker, InstantSource.system(), _ -> {});
     for (int i = 0; i < 1_000; i++) {
       errors.record("g", partition, 0, 1, "x".repeat(1_024));
     }

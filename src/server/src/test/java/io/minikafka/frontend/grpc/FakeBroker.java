@@ -265,7 +265,7 @@ public class FakeBroker implements BrokerAccess {
                     coordinator,
                     deadLetters,
                     records,
-                    new JobErrors(topics, worker, logClock),
+                    new JobErrors(topics, worker, logClock, _ -> {}),
                     TestSecurity.disabled(timers),
                     worker,
                     timers),
