@@ -146,7 +146,7 @@ class StoredKafkaBatchesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"fetch", "verify", "time lookup"})
+  @ValueSource(strings = {"fetch", "converting fetch", "verify", "time lookup"})
   void corruptionIsFoundAndRepaired(String finder) throws Exception {
     topicId = broker.createTopic(topic, 1);
     produce(Compression.NONE, "a=1", "b=2");
@@ -159,8 +159,8 @@ class StoredKafkaBatchesTest {
       file.write('9');
     }
 
-    assertNotEquals(0, fetchVersion0(1).error());
     switch (finder) {
+      case "converting fetch" -> assertNotEquals(0, fetchVersion0(1).error());
       case "fetch" -> {
         assertThrows(
             CorruptDataException.class, () -> NativeReader.read(broker.address(), topic, 1, MIB));
