@@ -75,7 +75,7 @@ final class ShareGroup extends Group {
       context.refuse(
           ticket,
           BrokerError.NOT_POSSIBLE,
-          "group %s is not a share group, so it has no jobs".formatted(name));
+          "group %s is not a share group, or has had no worker yet".formatted(name));
     }
     return found.filter(Group::isShareGroup).map(ShareGroup.class::cast);
   }

@@ -255,7 +255,7 @@ public record QueueAdministration(
     return queues.groups().positions(group).isPresent()
         ? Result.refused(
             BrokerError.NOT_POSSIBLE,
-            "group %s is not a share group, so it has no jobs".formatted(Echo.of(group)))
+            "group %s is not a share group, or has had no worker yet".formatted(Echo.of(group)))
         : Result.refused(
             BrokerError.UNKNOWN_GROUP, "there is no group '%s'".formatted(Echo.of(group)));
   }
