@@ -23,8 +23,8 @@ public interface BrokerSettings {
 
   /**
    * [Bind address](../operate/listeners.md#listen-address) of both ports. {@code 0.0.0.0} and
-   * {@code ::} both mean all IPv4 and IPv6 addresses, which is the default with security and in the
-   * images.
+   * {@code ::} both mean all IPv4 and IPv6 addresses, which is the default with security. A new
+   * deployment in our image needs security or this setting.
    */
   @Local
   @WithDefault("localhost")
