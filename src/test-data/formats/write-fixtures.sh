@@ -5,6 +5,7 @@
 # StoredFormatsIT opens every fixture. Never regenerate those of a released version.
 set -euo pipefail
 m=$(realpath "$1")
+clients=$(realpath "$(dirname "$0")/../../clients")
 mkdir -p "$2"
 out=$(realpath "$2")
 work=$(mktemp -d)
@@ -34,6 +35,26 @@ echo secret-password >password
 start -Dminikafka.security.enabled=true -Dminikafka.security.admin-password-file=password
 "$m" acl create Group:payments --operation read --topic '*' --user admin --password-file password
 "$m" acl create Group:temps --yes --deny --operation all --topic users --user admin --password-file password
+kill "$broker"
+wait "$broker" || :
+
+# Format version 8: a paused queue with error texts, whose failures are archived for lack of memory.
+start -Dminikafka.security.enabled=false -Dminikafka.group.max-bytes=128KiB
+"$m" topic create bounces --config retention.ms=-1
+seq 0 999 | "$m" produce bounces
+PYTHONPATH=$clients /usr/bin/python3 -B - <<'EOF'
+import os, threading
+from minikafka import Queue, Reject
+stop = threading.Event()
+def run(job):
+    if job.offset == 999:
+        stop.set()
+    if job.offset % 2:
+        raise Reject("odd")
+Queue("http://" + os.environ["MINIKAFKA_ADMIN"], "bounces", on_error=lambda *_: None).work("bouncers", run, stop=stop)
+EOF
+"$m" group alter bouncers --config share.ordered=true --config share.max.deliveries.per.second=7
+"$m" group pause bouncers
 kill "$broker"
 wait "$broker" || :
 
@@ -187,6 +208,12 @@ start
   expect quota list
   expect group dead-letters sent
   printf '%s\n' '$ group describe encoders' '{"totalLagRecords":60,"totalInFlightRecords":40}'
+  # Error texts expire, so they are not compared.
+  printf '%s\n' '$ group configs bouncers' \
+    '{"/settings/share.ordered/value":"true","/settings/share.max.deliveries.per.second/value":"7"}'
+  printf '%s\n' '$ group jobs bouncers --state failed --max 0'
+  seq 999 -2 1 | sed 's/.*/{"offset":&}/'
+  printf '%s\n' '$ group resume bouncers' '{"changed":true}'
   # The records that wait get their letters once the topic exists.
   printf '%s\n' '$ topic create dlq.waiting --config errors.deadletterqueue.group.enable=true' '{}' \
     '$ consume dlq.waiting --follow --max 3' '{"value":"1"}' '{"value":"2"}' '{"value":"3"}'

@@ -162,7 +162,10 @@ public class StoredFormatsIT {
       for (int i = 0; i < actual.size(); i++) {
         JsonNode row = JSON.readTree(actual.get(i));
         for (var field : JSON.readTree(expected.get(i + 1)).properties()) {
-          assertEquals(field.getValue(), row.get(field.getKey()), command + ": " + field.getKey());
+          // A JSON pointer selects part of an object to which later releases add fields.
+          String key = field.getKey();
+          JsonNode value = key.startsWith("/") ? row.at(key) : row.get(key);
+          assertEquals(field.getValue(), value, command + ": " + key);
         }
       }
     }
