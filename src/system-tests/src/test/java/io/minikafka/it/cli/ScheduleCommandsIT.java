@@ -53,8 +53,9 @@ class ScheduleCommandsIT {
       assertFails(
           "cannot be removed", rig.run("apply", "-f", file.toString(), "--allow-data-loss"));
       assertFails("after now", rig.shell("echo x | MINIKAFKA produce later --key a --at 30d"));
-      assertFails("due time", rig.shell("echo x | MINIKAFKA produce later --key a --at +400d"));
-      assertFails("no key", rig.shell("echo x | MINIKAFKA produce later --at +1d"));
+      assertFails(
+          "within 366 days", rig.shell("echo x | MINIKAFKA produce later --key a --at +400d"));
+      assertFails("needs a key", rig.shell("echo x | MINIKAFKA produce later --at +1d"));
     }
   }
 

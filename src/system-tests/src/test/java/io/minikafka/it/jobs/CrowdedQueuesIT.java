@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -186,12 +187,15 @@ class CrowdedQueuesIT {
     for (int i = 0; i < 10; i++) {
       logins.add(open(OUTDATED_LOGIN, "topics/mails/records", "", "job"));
     }
-    Poll.await(() -> !answered(logins).isEmpty());
+    // A stop closes a connection whose request has not been read. These now wait out their delays.
+    var allFailed = Pattern.compile("authentication_failures_total\\{.*} 10\\.0");
+    Poll.await(() -> allFailed.matcher(broker.body("/q/metrics")).find());
 
     assertEquals(143, broker.terminate());
     assertFalse(broker.output().contains("Timed out"), broker.output());
     for (Socket login : logins) {
-      assertTrue(new String(login.getInputStream().readNBytes(12), UTF_8).matches(".* (401|503)"));
+      String status = new String(login.getInputStream().readNBytes(12), UTF_8);
+      assertTrue(status.matches(".* (401|503)"), status);
     }
   }
 
