@@ -547,7 +547,7 @@ public final class TopicAdministration {
   }
 
   /**
-   * @param orderWarning is told, before the result, if the topic has an ordered queue
+   * @param orderWarning gets a warning before the result, if the topic has an ordered queue
    */
   public CompletableFuture<Result<TopicDescription>> addPartitions(
       Caller caller,
