@@ -35,4 +35,10 @@ public final class Futures {
     propagateCancellation(converted, operation);
     return converted;
   }
+
+  /** Continues with {@code next}, unless the first result is a refusal. */
+  public static <T, R> CompletableFuture<Result<R>> then(
+      CompletableFuture<Result<T>> first, Function<T, CompletableFuture<Result<R>>> next) {
+    return first.thenCompose(result -> result.compose(next));
+  }
 }

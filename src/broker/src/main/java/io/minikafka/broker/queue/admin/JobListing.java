@@ -1,6 +1,6 @@
 package io.minikafka.broker.queue.admin;
 
-import static io.minikafka.broker.queue.admin.QueueAdministration.then;
+import static io.minikafka.result.Futures.then;
 import static io.minikafka.security.acl.Operation.READ;
 import static io.minikafka.security.acl.ResourceType.TOPIC;
 import static java.util.concurrent.CompletableFuture.completedFuture;

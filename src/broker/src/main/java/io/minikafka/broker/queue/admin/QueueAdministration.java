@@ -1,5 +1,6 @@
 package io.minikafka.broker.queue.admin;
 
+import static io.minikafka.result.Futures.then;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.minikafka.Counted;
@@ -258,10 +259,5 @@ public record QueueAdministration(
             "group %s is not a share group, or has had no worker yet".formatted(Echo.of(group)))
         : Result.refused(
             BrokerError.UNKNOWN_GROUP, "there is no group '%s'".formatted(Echo.of(group)));
-  }
-
-  static <T, R> CompletableFuture<Result<R>> then(
-      CompletableFuture<Result<T>> first, Function<T, CompletableFuture<Result<R>>> next) {
-    return first.thenCompose(result -> result.compose(next));
   }
 }

@@ -1,5 +1,6 @@
 package io.minikafka.broker.schedule.admin;
 
+import static io.minikafka.result.Futures.then;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.minikafka.Timers;
@@ -28,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Shows and changes schedules and their jobs. The caller authorizes. Any thread; never blocks. */
@@ -263,10 +263,5 @@ public final class ScheduleAdministration {
                 : Result.refused(
                     BrokerError.NOT_POSSIBLE,
                     "topic '%s' is not a schedule; see 'minikafka schedule list'".formatted(name)));
-  }
-
-  private static <T, R> CompletableFuture<Result<R>> then(
-      CompletableFuture<Result<T>> first, Function<T, CompletableFuture<Result<R>>> next) {
-    return first.thenCompose(result -> result.compose(next));
   }
 }
