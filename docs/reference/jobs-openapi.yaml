@@ -538,7 +538,7 @@ components:
         since: {description: "When it started running, was released, or failed.", $ref: "#/components/schemas/Time"}
         until: {description: "When its lock ends, or its retry is due.", $ref: "#/components/schemas/Time"}
         owner: {description: The member that runs it., type: string}
-        failure: {type: string, enum: [rejected, exhausted, deleted]}
+        failure: {type: string, enum: [rejected, exhausted, expired, deleted]}
         lastError:
           type: object
           properties:
