@@ -38,10 +38,7 @@ class QueueControlIT {
   void kafkaWorkerObeysOrderRatePauseAndPurge() throws Exception {
     try (var rig = new CommandLineRig(dir);
         var admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + rig.broker().port()));
-        var worker =
-            ShareWorker.open(
-                rig.broker().port(), "g", Map.of("share.acknowledgement.mode", "explicit"))) {
-      rig.ok("apply", "-f", declare(1));
+        var worker = workerOfDeclaredQueue(rig)) {
       rig.produce("jobs", 0, 3);
       // The released job holds up the rest of its batch.
       assertEquals(List.of(0L), work(worker, AcknowledgeType.RELEASE));
@@ -86,6 +83,14 @@ class QueueControlIT {
       }
       assertEquals(LongStream.range(10, 15).boxed().toList(), later);
     }
+  }
+
+  /** A worker that subscribed first could create the topic while {@code apply} runs. */
+  private KafkaShareConsumer<String, String> workerOfDeclaredQueue(CommandLineRig rig)
+      throws Exception {
+    rig.ok("apply", "-f", declare(1));
+    return ShareWorker.open(
+        rig.broker().port(), "g", Map.of("share.acknowledgement.mode", "explicit"));
   }
 
   private String declare(int partitions) throws Exception {
