@@ -30,6 +30,8 @@ final class PagePrograms {
     for (String client : List.of("minikafka.mjs", "minikafka.py")) {
       Files.copy(Path.of("src/clients", client), directory.resolve(client));
     }
+    Path source = Files.createDirectory(directory.resolve("src"));
+    Files.createSymbolicLink(source.resolve("clients"), Path.of("src/clients").toAbsolutePath());
     Path libs = Files.createDirectory(directory.resolve("libs"));
     for (Path jar : List.of(jarOf(KafkaProducer.class), jarOf(Logger.class))) {
       Files.createSymbolicLink(libs.resolve(jar.getFileName()), jar);

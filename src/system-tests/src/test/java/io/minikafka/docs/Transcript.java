@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 
 /**
  * What somebody typed and saw: the blocks of a document that are fenced as {@code console}. A line
- * that begins with "$ " is typed, with those that follow while it ends in a backslash; what stands
- * below it was the answer.
+ * that begins with "$ " is typed, with those that follow while it ends in a backslash. If it ends
+ * in an opening quote, it continues to the closing one. The lines below it are the output.
  */
 final class Transcript {
   private static final Pattern BLOCK =
@@ -41,6 +41,10 @@ final class Transcript {
         throw new IllegalArgumentException("no prompt at: " + block.substring(at).strip());
       }
       int end = lineEnd(block, at);
+      boolean quoted = block.startsWith(" '\n", end - 3);
+      if (quoted) {
+        end = lineEnd(block, block.indexOf('\'', end));
+      }
       while (block.charAt(end - 2) == '\\') {
         end = lineEnd(block, end);
       }
