@@ -12,6 +12,7 @@ import io.minikafka.caller.Caller;
 import io.minikafka.net.memory.NetMemory;
 import io.minikafka.net.relay.RelayKey;
 import io.minikafka.net.socket.PausableInput;
+import io.minikafka.socket.SendQueue;
 import io.minikafka.text.HostPort;
 import io.minikafka.text.Printable;
 import io.netty.buffer.ByteBuf;
@@ -19,6 +20,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.DuplexChannel;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -397,8 +399,13 @@ final class Connection extends ChannelInboundHandlerAdapter
     var unsent = socket.channel().unsafe().outboundBuffer();
     long held = inFlight.bytes() + responses.unsentMemoryBytes();
     long sent = tlsWriter == null ? responses.sentBytes() : tlsWriter.sentBytes();
-    if (unsent != null && !unsent.isEmpty()) {
-      sent -= SendQueue.bytes(socket.channel());
+    // A full socket takes new bytes only after up to a megabyte has drained. Without the kernel's
+    // figure, a steady reader on a slow link would look stalled for tens of seconds.
+    if (unsent != null
+        && !unsent.isEmpty()
+        && socket.channel() instanceof EpollSocketChannel epoll
+        && epoll.isOpen()) {
+      sent -= SendQueue.bytes(epoll.fd().intValue());
     }
     long failedSpills = memory.failedSpills();
     boolean contended = memory.isContended() || failedSpills != seenFailedSpills;

@@ -23,6 +23,7 @@ public final class StandardOutput extends PrintStream {
   private static final int S_IFMT = 0xf000;
   private static final int S_IFIFO = 0x1000;
   private static final int S_IFCHR = 0x2000;
+  private static final int S_IFSOCK = 0xc000;
 
   private final Kept kept;
 
@@ -75,15 +76,20 @@ public final class StandardOutput extends PrintStream {
     }
   }
 
-  public static boolean isPipe() throws IOException {
+  public static boolean isPipe() {
     return fileType() == S_IFIFO;
   }
 
-  private static int fileType() throws IOException {
+  public static boolean isSocket() {
+    return fileType() == S_IFSOCK;
+  }
+
+  /** Returns 0 if the system cannot tell. */
+  private static int fileType() {
     try {
       return (int) Files.getAttribute(DEVICE, "unix:mode") & S_IFMT;
-    } catch (UnsupportedOperationException e) {
-      throw new IOException(e);
+    } catch (IOException | UnsupportedOperationException _) {
+      return 0;
     }
   }
 

@@ -8,6 +8,7 @@ import io.minikafka.it.fixture.CommandLineRig;
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.it.fixture.SharedRig;
 import io.minikafka.suite.Poll;
+import io.minikafka.suite.TestTools;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What {@code consume --group} commits when its output is a pipe. */
+/** What {@code consume --group} commits when its output is a pipe or a socket. */
 class ClosedPipeIT {
   @RegisterExtension static final SharedRig SHARED = new SharedRig();
 
@@ -148,6 +149,57 @@ class ClosedPipeIT {
     assertEquals(lines(0, 1000), result.out());
     assertEquals("", result.err());
     assertEquals("", rest());
+  }
+
+  @Test
+  void aSocketThatNobodyReadsCommitsNothing(@TempDir Path dir) throws Exception {
+    Launcher.Result result = socket(dir, "", "child.wait()");
+    assertEquals(1, result.exitCode(), result::err);
+    assertTrue(result.err().contains("left 1000 records in the pipe"), result::err);
+    assertEquals(lines(0, 1000), rest());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "--follow", "--max 1"})
+  void aSocketThatIsClosedEarlyRepeats(String option, @TempDir Path dir) throws Exception {
+    Launcher.Result result = socket(dir, option, "ours.recv(1); ours.close()");
+    assertEquals(0, result.exitCode(), result::err);
+    assertTrue(result.err().contains("the next run repeats"), result::err);
+    assertEquals(lines(0, 1000), rest());
+  }
+
+  @Test
+  void aSocketThatIsClosedWhileItIsFullRepeats(@TempDir Path dir) throws Exception {
+    rig.produce("t", 1000, 100_000);
+    Launcher.Result result = socket(dir, "", "ours.recv(1); time.sleep(1); ours.close()");
+    assertEquals(0, result.exitCode(), result::err);
+    assertEquals(lines(0, 100_000), rest());
+  }
+
+  @Test
+  void aSocketThatIsReadToTheEndCommitsEverything(@TempDir Path dir) throws Exception {
+    rig.produce("t", 1000, 100_000);
+    Launcher.Result result = socket(dir, "", "sys.stdout.write(ours.makefile().read())");
+    assertEquals(new Launcher.Result(0, lines(0, 100_000), ""), result);
+    assertEquals("", rest());
+  }
+
+  /** Node's {@code spawn} gives its child a Unix socket like this in place of a pipe. */
+  private Launcher.Result socket(Path dir, String option, String reader) throws Exception {
+    String parent =
+        """
+        import socket, subprocess, sys, time
+        ours, theirs = socket.socketpair()
+        child = subprocess.Popen(sys.argv[1:], stdout=theirs)
+        theirs.close()
+        %s
+        sys.exit(child.wait())
+        """
+            .formatted(reader);
+    TestTools.require("python3");
+    return rig.shell(
+        "python3 %s timeout 55 MINIKAFKA consume t --group g %s"
+            .formatted(Files.writeString(dir.resolve("parent.py"), parent), option));
   }
 
   private Launcher.Result pipe(String end) throws Exception {

@@ -1,11 +1,9 @@
-package io.minikafka.net;
+package io.minikafka.socket;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
-import io.netty.channel.Channel;
-import io.netty.channel.epoll.EpollSocketChannel;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -14,13 +12,11 @@ import java.lang.invoke.MethodHandle;
 import java.util.Optional;
 
 /**
- * Asks Linux how much of a socket's output its peer has not acknowledged. The native call is linked
- * on first use.
- *
- * <p>A full socket takes new bytes only after up to a megabyte has drained. Without this figure, a
- * steady reader on a slow link would look stalled for tens of seconds.
+ * Asks Linux how much of a socket's output its peer has not taken. For TCP, that is what the peer
+ * has not acknowledged. For a Unix socket, it is the memory of the unread writes, so at least their
+ * size. The native call is linked on first use.
  */
-final class SendQueue {
+public final class SendQueue {
   private static final long SIOCOUTQ = 0x5411;
   private static final Optional<MethodHandle> IOCTL = link();
 
@@ -41,14 +37,14 @@ final class SendQueue {
     }
   }
 
-  /** Returns 0 if the system cannot tell. Call it on the channel's event loop. */
-  static int bytes(Channel channel) {
-    if (IOCTL.isEmpty() || !(channel instanceof EpollSocketChannel socket) || !socket.isOpen()) {
+  /** Returns 0 if the system cannot tell. */
+  public static int bytes(int descriptor) {
+    if (IOCTL.isEmpty()) {
       return 0;
     }
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment bytes = arena.allocate(JAVA_INT);
-      int status = (int) IOCTL.get().invokeExact(socket.fd().intValue(), SIOCOUTQ, bytes);
+      int status = (int) IOCTL.get().invokeExact(descriptor, SIOCOUTQ, bytes);
       return status == 0 ? bytes.get(JAVA_INT, 0) : 0;
     } catch (RuntimeException | Error e) {
       throw e;
