@@ -87,7 +87,8 @@ export class Queue {
    * @returns {Promise<Position>}
    */
   cancel(key) {
-    return this.#sender.add(() => encodeJob(null, { key: key ?? fail("cancel needs the job's key") }));
+    // With `at`, an ordinary topic refuses the request instead of storing an empty job.
+    return this.#sender.add(() => encodeJob(null, { key: key ?? fail("cancel needs the job's key"), at: "now" }));
   }
 
   /**

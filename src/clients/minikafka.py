@@ -137,7 +137,8 @@ class Queue:
         """Cancels the job with this key in a schedule."""
         if key is None:
             raise TypeError("cancel needs the job's key")
-        return self._sender.add(_encode_job(None, key, None, None)).result()
+        # With `at`, an ordinary topic refuses the request instead of storing an empty job.
+        return self._sender.add(_encode_job(None, key, None, "now")).result()
 
     def work(
         self,

@@ -100,7 +100,7 @@ final class SendHandler {
     }
     if (!isSchedule(topic)) {
       throw JobError.badRequest(
-          "Topic '%s' is not a schedule, so it would deliver the job at once; 'at' needs a topic with schedule.target.topic"
+          "Topic '%s' is not a schedule, so it delivers every job at once; 'at' and cancellations need a topic with schedule.target.topic"
               .formatted(topic.name()));
     }
     try {

@@ -146,11 +146,21 @@ class ClientSendIT extends ClientRig {
                     Map.of("value", "due", "key", "b", "atMs", dueMs)))
             .finish();
     assertEquals(3, sender.events("sent").size(), sender::toString);
-    assertEquals(1, proxy.bodiesWith("{\"value\":null,\"key\":\"a\"}").size());
+    assertEquals(1, proxy.bodiesWith("{\"value\":null,\"key\":\"a\",\"at\":\"now\"}").size());
 
     JsonNode job = worker(Map.of()).await("started", 1).getFirst();
     assertEquals("due", job.get("text").asText());
     assertTrue(System.currentTimeMillis() >= dueMs);
+  }
+
+  @Test
+  void aCancellationOnAnOrdinaryTopicFailsAndSendsNoJob() throws Exception {
+    ClientProcess sender =
+        sender(Map.of()).send(List.of(Map.of("cancel", "a"))).send(ONE_JOB).finish();
+
+    assertEquals(1, sender.events("failed").size(), sender::toString);
+    assertContains("is not a schedule", sender.events("failed").getFirst());
+    assertEquals("0:0", sender.events("sent").getFirst().get("position").asText());
   }
 
   @Test
