@@ -12,6 +12,7 @@ import io.minikafka.app.process.FatalExit;
 import io.minikafka.app.process.NewDeployment;
 import io.minikafka.app.process.NodeThreads;
 import io.minikafka.app.process.StartRefused;
+import io.minikafka.app.security.SecuritySetup;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.ListenerConfig;
 import io.minikafka.app.settings.StartupTopic;
@@ -175,6 +176,8 @@ final class Engine {
   private boolean bringUp(Storage storage) {
     if (clusterPorts == null) {
       lookForFreePort(storage.disk());
+      // Before the first write, or the next start would not count as a new deployment.
+      SecuritySetup.check(settings, resources.dependencies().kafkaEnv().security());
     }
     if (!restoreIfEmpty()) {
       return false;

@@ -56,6 +56,15 @@ class NewDeploymentIT {
   }
 
   @Test
+  void refusedSecuritySettingsLeaveNoDataThatWouldOpenTheImage() throws Exception {
+    String secured = "MINIKAFKA_SECURITY_ENABLED=true";
+    String missingFile = "MINIKAFKA_SECURITY_ADMIN_PASSWORD_FILE=" + dir.resolve("missing.txt");
+    start("data", IMAGE, secured).assertRefused(1, "needs a superuser");
+    start("data", IMAGE, secured, missingFile).assertRefused(1, "admin-password-file: ");
+    start("data", IMAGE).assertRefused(1, OPEN);
+  }
+
+  @Test
   void theChartsSettingAndKafkasVariablesNeedNoHost() throws Exception {
     serves("chart", IMAGE, "MINIKAFKA_SECURITY_ENABLED=false");
     serves("kafka", IMAGE, "KAFKA_LOG_RETENTION_MS=7", "--kafka-env");
