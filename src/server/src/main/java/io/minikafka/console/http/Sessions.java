@@ -27,8 +27,8 @@ final class Sessions<T> {
   private final InstantSource clock;
   private final Function<T, Optional<String>> whyInvalid;
 
-  /** Oldest first. */
-  private final Map<String, Session<T>> byToken = new LinkedHashMap<>();
+  /** The least recently used is first. */
+  private final Map<String, Session<T>> byToken = new LinkedHashMap<>(16, 0.75f, true);
 
   private record Session<T>(String user, T identity, int weight, Instant expiry) {}
 
@@ -43,7 +43,7 @@ final class Sessions<T> {
   }
 
   /**
-   * Returns the token. At the user's limit, it ends that user's oldest session.
+   * Returns the token. At the user's limit, it ends that user's least recently used session.
    *
    * @param weight how many sessions it counts as, because of its size
    */

@@ -36,6 +36,15 @@ class SessionsTest {
   }
 
   @Test
+  void aScriptsLoginsDoNotEndASessionInUse() {
+    String browser = sessions.open("alice", "browser");
+    for (int i = 0; i < 2 * Sessions.MAX_PER_USER; i++) {
+      sessions.open("alice", "script");
+      assertEquals(Optional.of("browser"), sessions.find(browser));
+    }
+  }
+
+  @Test
   void aLargeSessionCountsAsSeveral() {
     String large = sessions.open("alice", "large", Sessions.MAX_TOTAL - 1);
     assertThrows(StatusRuntimeException.class, () -> sessions.open("bob", "two", 2));
