@@ -26,6 +26,11 @@ public record TestCertificate(Path cert, Path key) {
     return new TestCertificate(dir.resolve(name + ".crt"), dir.resolve(name + ".key"));
   }
 
+  /** A CA that declares its key usage, as Python requires by default since 3.13. */
+  public static TestCertificate strictCa(Path dir, String name) throws IOException {
+    return ca(dir, name, EC + " -addext keyUsage=critical,keyCertSign");
+  }
+
   /** Valid for localhost and 127.0.0.1; with 0 days it has expired. */
   public TestCertificate issue(String name, int days) throws IOException {
     return issue(name, days, List.of("127.0.0.1"));

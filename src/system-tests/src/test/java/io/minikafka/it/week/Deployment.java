@@ -50,7 +50,7 @@ final class Deployment implements AutoCloseable {
     this.root = root;
     clock = FakeTime.aheadBy(skipped);
     cluster = new TestCluster(root);
-    ca = TestCertificate.ca(root, "ca", TestCertificate.EC);
+    ca = TestCertificate.strictCa(root, "ca");
     certificate = ca.issue("node", 90);
   }
 
