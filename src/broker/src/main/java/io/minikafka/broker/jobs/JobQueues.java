@@ -60,9 +60,15 @@ public final class JobQueues {
    */
   public <H> Runnable work(
       Caller caller, JobRequest<H> request, Executor thread, Consumer<Reply<Jobs<H>>> done) {
+    // A request holds its texts until the fsync, also after its client has left.
+    int errorChars = request.errorChars();
+    if (errorChars > 0 && !sessions.jobErrors().tryReserve(errorChars)) {
+      return work(caller, request.withoutErrors(), thread, done);
+    }
+    Consumer<Reply<Jobs<H>>> release = _ -> sessions.jobErrors().release(errorChars);
     DataSession session = sessions.openForRequest(caller, new RequestPeer(thread));
     var token = new UUID(random.nextLong(), random.nextLong());
-    var fetch = new JobFetch<>(sessions, session, request, token, done);
+    var fetch = new JobFetch<>(sessions, session, request, token, release.andThen(done));
     fetch.start();
     return fetch::abandon;
   }

@@ -21,4 +21,14 @@ public record JobRequest<H>(
   public JobRequest<H> withoutWait() {
     return new JobRequest<>(group, topic, settlements, maxJobs, 0, describe);
   }
+
+  int errorChars() {
+    return settlements.stream().mapToInt(one -> one.error().length()).sum();
+  }
+
+  JobRequest<H> withoutErrors() {
+    List<Settlement> plain =
+        settlements.stream().map(one -> new Settlement(one.receipt(), one.action(), "")).toList();
+    return new JobRequest<>(group, topic, plain, maxJobs, waitMs, describe);
+  }
 }

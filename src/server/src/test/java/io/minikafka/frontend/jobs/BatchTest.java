@@ -84,6 +84,9 @@ class BatchTest {
   @AfterEach
   void hasFreedItsMemory() throws Exception {
     Poll.await(() -> broker.server().memory().usedBytes() == 0);
+    JobErrors errors = broker.sessions().jobErrors();
+    Poll.await(() -> errors.tryReserve(JobErrors.MAX_RESERVED_CHARS));
+    errors.release(JobErrors.MAX_RESERVED_CHARS);
   }
 
   @AfterAll
@@ -281,6 +284,25 @@ class BatchTest {
 
     assertEquals(List.of("1#1"), names(ok(server.post(workPath() + "?wait=20s", ""))));
     assertEquals("why", errorOf(receipt));
+  }
+
+  @Test
+  void withoutMemoryForItsErrorAJobIsStillSettled() {
+    ok(send(each(2, "{\"value\":\"%d\"}")));
+    List<String> receipts = receipts(work(2, ""));
+    String reject = "{\"reject\":[{\"receipt\":\"%s\",\"error\":\"%s\"}]}";
+    JobErrors errors = broker.sessions().jobErrors();
+    int others = JobErrors.MAX_RESERVED_CHARS - "fits".length();
+    assertTrue(errors.tryReserve(others));
+    try {
+      work(0, reject.formatted(receipts.get(0), "too long"));
+      work(0, reject.formatted(receipts.get(1), "fits"));
+    } finally {
+      errors.release(others);
+    }
+
+    assertEquals(List.of("", "fits"), receipts.stream().map(BatchTest::errorOf).toList());
+    assertEquals(410, server.post("/v1/receipts/" + receipts.get(0) + "/accept", "").statusCode());
   }
 
   @Test
