@@ -21,6 +21,8 @@ import java.net.Socket;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -52,7 +54,7 @@ final class KafkaClients extends DataPortClients {
     return "frontend.kafka";
   }
 
-  /** Produces, fetches, and commits in a new group. */
+  /** Produces, fetches, commits in a new group, and deletes it so that groups do not leak. */
   @Override
   public Application connect() throws IOException {
     var wire = new KafkaWire(startTls(new Socket(InetAddress.getLoopbackAddress(), broker.port())));
@@ -70,6 +72,9 @@ final class KafkaClients extends DataPortClients {
           var commit = new OffsetCommitRequestData().setGroupId("readers-" + offset);
           OffsetCommitResponseData committed = wire.call(commit.setTopics(List.of(topic)), 8);
           assertEquals(0, committed.topics().getFirst().partitions().getFirst().errorCode());
+          var delete = new DeleteGroupsRequestData().setGroupsNames(List.of(commit.groupId()));
+          DeleteGroupsResponseData deleted = wire.call(delete, 2);
+          assertEquals(0, deleted.results().find(commit.groupId()).errorCode());
         },
         wire);
   }
