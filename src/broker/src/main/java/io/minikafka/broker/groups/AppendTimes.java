@@ -12,14 +12,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the append time of the oldest unread record, for each group and partition. Lag in time is
- * computed from it. Without the cache, every lag query for a stalled group would read the same
- * record from disk again.
+ * Caches the append times of the oldest unread records, from which the lag in time is computed.
+ * Without the cache, every lag query for a stalled group would read the same record from disk
+ * again. Groups at one offset share an entry, because hundreds of abandoned groups can wait at the
+ * start of each partition of a wide topic.
  *
- * <p>An entry is valid while the group's offset and the log's epoch stay the same; a truncation
- * changes the epoch. Compaction can remove the record without changing either, so in a compacted
- * log an entry also expires after {@link #COMPACTED_TTL_S} seconds. When the cache is full, the
- * least recently used entry is evicted.
+ * <p>An entry is valid while the log's epoch stays the same; a truncation changes the epoch.
+ * Compaction can remove the record without changing it, so in a compacted log an entry also expires
+ * after {@link #COMPACTED_TTL_S} seconds. When the cache is full, the least recently used entry is
+ * evicted.
  *
  * <p>Thread-safe. {@link #find} may block.
  */
@@ -36,12 +37,12 @@ final class AppendTimes {
   /** Guarded by itself. */
   private final LinkedHashMap<Key, Entry> cached = new LinkedHashMap<>(16, 0.75f, true);
 
-  private record Key(String group, PartitionId partition) {}
-
   /**
    * @param offset the offset at which the lookup started
    */
-  private record Entry(int epoch, long offset, Found found, long atNanos) {}
+  private record Key(PartitionId partition, long offset) {}
+
+  private record Entry(int epoch, Found found, long atNanos) {}
 
   /**
    * @param nanoTime a monotonic clock
@@ -55,13 +56,12 @@ final class AppendTimes {
    * Returns the cached append time of the first record at or after the offset, or null if there is
    * no valid entry. Never blocks.
    */
-  @Nullable Found cached(String group, Partition partition, long offset) {
+  @Nullable Found cached(Partition partition, long offset) {
     Entry entry;
     synchronized (cached) {
-      entry = cached.get(new Key(group, partition.id()));
+      entry = cached.get(new Key(partition.id(), offset));
     }
     if (entry == null
-        || entry.offset != offset
         || entry.epoch != partition.snapshot().epoch()
         || (partition.settings().store().cleanup().compacts() && isExpired(entry))) {
       return null;
@@ -74,7 +74,7 @@ final class AppendTimes {
   }
 
   /** Looks up the first record at or after the offset, and caches it if found. May block. */
-  AppendTimeLookup find(String group, Partition partition, long offset) {
+  AppendTimeLookup find(Partition partition, long offset) {
     int epoch = partition.snapshot().epoch();
     AppendTimeLookup lookup;
     try {
@@ -89,19 +89,12 @@ final class AppendTimes {
     }
     if (lookup instanceof Found found) {
       synchronized (cached) {
-        cached.put(
-            new Key(group, partition.id()), new Entry(epoch, offset, found, nanoTime.getAsLong()));
+        cached.put(new Key(partition.id(), offset), new Entry(epoch, found, nanoTime.getAsLong()));
         if (cached.size() > maxEntries) {
           cached.remove(cached.keySet().iterator().next());
         }
       }
     }
     return lookup;
-  }
-
-  int size() {
-    synchronized (cached) {
-      return cached.size();
-    }
   }
 }

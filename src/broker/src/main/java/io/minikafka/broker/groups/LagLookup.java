@@ -177,7 +177,6 @@ final class LagLookup {
     }
 
     private PartitionLag lag(Reading reading) {
-      String name = group.orElseThrow().summary().group();
       Partition partition = reading.partition;
       // The high watermark is read before the snapshot, so that it never exceeds the snapshot's end
       // offset.
@@ -187,9 +186,7 @@ final class LagLookup {
       CommittedOffset position =
           reading.commit.orElseGet(() -> new CommittedOffset(now.start(), 0, 0, ""));
       Unread unread =
-          now.isOffline()
-              ? Unread.NOT_KNOWN
-              : unread(name, partition, position, now, highWatermark);
+          now.isOffline() ? Unread.NOT_KNOWN : unread(partition, position, now, highWatermark);
       long omitted = reading.omitted.stream().mapToLong(LagLookup::offsets).sum();
       return new PartitionLag(
           reading.name,
@@ -215,7 +212,6 @@ final class LagLookup {
     }
 
     private Unread unread(
-        String name,
         Partition partition,
         CommittedOffset committed,
         PartitionStore.Snapshot now,
@@ -237,10 +233,10 @@ final class LagLookup {
       if (due.offset() >= highWatermark) {
         return new Unread(records, OptionalLong.of(0), outlook(partition, from), nowMs);
       }
-      AppendTimeLookup oldest = appendTimes.cached(name, partition, due.offset());
+      AppendTimeLookup oldest = appendTimes.cached(partition, due.offset());
       if (oldest == null) {
         lookups++;
-        oldest = appendTimes.find(name, partition, due.offset());
+        oldest = appendTimes.find(partition, due.offset());
       }
       return switch (oldest) {
         case AppendTimeLookup.Found(long offset, long appendTime) ->
