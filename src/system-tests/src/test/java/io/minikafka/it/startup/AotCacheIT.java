@@ -49,16 +49,20 @@ class AotCacheIT {
     }
   }
 
-  /** Loading them and linking their lambdas would delay the first jobs by half a second. */
+  /**
+   * Loading them and linking their lambdas would delay the first jobs by half a second. Those of
+   * the console would take several more MiB.
+   */
   @Test
-  void theCacheHasTheClassesOfJobs() throws Exception {
+  void theCacheHasTheClassesOfJobsAndTheConsole() throws Exception {
     Path log = dir.resolve("classes.txt");
     String options = "JAVA_OPTS=-Xlog:class+load:file=" + log;
     try (var broker = BrokerProcess.startBy(List.of("env", options), dir.resolve("data"))) {
       assertEquals(143, broker.terminate());
     }
     String loaded = Files.readString(log);
-    for (String name : List.of("JobsReader", "JobsJson", "ReceiptHandler", "SettleRules")) {
+    for (String name :
+        List.of("JobsReader", "JobsJson", "ReceiptHandler", "SettleRules", "QueueViews")) {
       assertTrue(loaded.contains("." + name + " source: shared objects file"), name);
     }
   }
