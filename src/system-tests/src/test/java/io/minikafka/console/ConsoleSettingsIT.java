@@ -205,9 +205,10 @@ class ConsoleSettingsIT {
   @Slow
   void withoutAnIssuerTheLoginPagesLoadNoClassOfSingleSignOn() throws Exception {
     Path classes = dir.resolve("classes");
+    // Java loads everything in an AOT cache at the start, whether the broker uses it or not.
     try (var broker =
         BrokerProcess.startBy(
-            List.of("env", "JAVA_OPTS=-Xlog:class+load:file=" + classes),
+            List.of("env", "JAVA_OPTS=-XX:AOTMode=off -Xlog:class+load:file=" + classes),
             dir.resolve("data"),
             "-Dminikafka.security.enabled=true",
             "-Dminikafka.security.super-users=ops")) {

@@ -1,6 +1,7 @@
 package io.minikafka.it.startup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
@@ -65,6 +66,7 @@ class AotCacheIT {
         List.of("JobsReader", "JobsJson", "ReceiptHandler", "SettleRules", "QueueViews")) {
       assertTrue(loaded.contains("." + name + " source: shared objects file"), name);
     }
+    assertFalse(loaded.contains("com.nimbusds"), "the cache has the library of single sign-on");
   }
 
   /** Java ignores the cache without compressed pointers, as it does after an update of Java. */
