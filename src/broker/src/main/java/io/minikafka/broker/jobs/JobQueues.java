@@ -91,8 +91,13 @@ public final class JobQueues {
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(Result.refused(refusal.get()));
     }
+    int errorChars = settlement.error().length();
+    if (errorChars > 0 && !sessions.jobErrors().tryReserve(errorChars)) {
+      return settle(caller, settlement.withoutError());
+    }
     return new Settlements(sessions, receipt.group(), List.of(settlement))
         .apply()
+        .whenComplete((_, _) -> sessions.jobErrors().release(errorChars))
         .thenApply(result ->
             result.flatMap(gone -> gone.isEmpty() ? Result.done(receipt) : Result.refused(STALE)));
   }

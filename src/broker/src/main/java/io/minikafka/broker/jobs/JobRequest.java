@@ -27,8 +27,7 @@ public record JobRequest<H>(
   }
 
   JobRequest<H> withoutErrors() {
-    List<Settlement> plain =
-        settlements.stream().map(one -> new Settlement(one.receipt(), one.action(), "")).toList();
+    List<Settlement> plain = settlements.stream().map(Settlement::withoutError).toList();
     return new JobRequest<>(group, topic, plain, maxJobs, waitMs, describe);
   }
 }

@@ -9,6 +9,10 @@ import io.minikafka.group.share.ShareRequest;
  * @param error why it releases or rejects the job; may be empty
  */
 public record Settlement(Receipt receipt, Action action, String error) {
+  Settlement withoutError() {
+    return new Settlement(receipt, action, "");
+  }
+
   ShareRequest.Settlement toRequest() {
     return new ShareRequest.Settlement(
         receipt.partition(), receipt.offset(), receipt.token(), action);

@@ -288,8 +288,8 @@ class BatchTest {
 
   @Test
   void withoutMemoryForItsErrorAJobIsStillSettled() {
-    ok(send(each(2, "{\"value\":\"%d\"}")));
-    List<String> receipts = receipts(work(2, ""));
+    ok(send(each(4, "{\"value\":\"%d\"}")));
+    List<String> receipts = receipts(work(4, ""));
     String reject = "{\"reject\":[{\"receipt\":\"%s\",\"error\":\"%s\"}]}";
     JobErrors errors = broker.sessions().jobErrors();
     int others = JobErrors.MAX_RESERVED_CHARS - "fits".length();
@@ -297,11 +297,15 @@ class BatchTest {
     try {
       work(0, reject.formatted(receipts.get(0), "too long"));
       work(0, reject.formatted(receipts.get(1), "fits"));
+      String single = "/v1/receipts/%s/reject";
+      assertEquals(204, server.post(single.formatted(receipts.get(2)), "too long").statusCode());
+      assertEquals(204, server.post(single.formatted(receipts.get(3)), "fits").statusCode());
     } finally {
       errors.release(others);
     }
 
-    assertEquals(List.of("", "fits"), receipts.stream().map(BatchTest::errorOf).toList());
+    assertEquals(
+        List.of("", "fits", "", "fits"), receipts.stream().map(BatchTest::errorOf).toList());
     assertEquals(410, server.post("/v1/receipts/" + receipts.get(0) + "/accept", "").statusCode());
   }
 
