@@ -104,7 +104,7 @@ final class Opening implements FrameDecoder.Rules {
         .addBefore(
             socket.name(),
             "tls-gate",
-            new HandshakeGate(() -> connection.session().caller().host()))
+            new HandshakeGate(() -> connection.session().caller().host(), () -> {}))
         .addBefore(socket.name(), "tls", tls)
         .addBefore(socket.name(), "tls-writer", writer);
     // Some clients close their socket only after the response to their close_notify.

@@ -158,6 +158,10 @@ public final class Console {
 
   private void runView(Exchange exchange, Responder responder, Url url, Identity visitor)
       throws IOException {
+    if (!visitor.isAnonymous()) {
+      exchange.loop.runOnContext(
+          _ -> OpenCalls.of(exchange.request).ifPresent(OpenCalls::authenticated));
+    }
     Access access = channels.access(visitor, exchange.request);
     var offers = new Offers(access, channels.rules(access), shared.readOnly());
     responder.setVisitor(visitor, offers);

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * Only {@link #exempt} removes it permanently.
  *
  * <p>Everything runs on the channel's event loop, except that any thread may call {@link #close},
- * {@link #evict} and {@link #isStalled}.
+ * {@link #evict}, {@link #isStalled} and {@link #requestEnded}.
  */
 final class HttpConnection extends ChannelDuplexHandler {
   /** The longest time between two checks of the timeouts. Short timeouts are checked more often. */
@@ -93,7 +93,13 @@ final class HttpConnection extends ChannelDuplexHandler {
   private long usedNanos;
 
   /** The requests between {@link #requestStarted} and their end. */
-  private int servedRequests;
+  private int requests;
+
+  /** Whether those requests found room to make the connection {@link State#SERVING}. */
+  private boolean serving;
+
+  /** Whether any request of the connection had valid credentials. */
+  private boolean authenticated;
 
   /** The ID of the last HTTP/2 stream that the client has opened. */
   private int lastStreamId;
@@ -142,7 +148,10 @@ final class HttpConnection extends ChannelDuplexHandler {
       SocketAddress peer = ctx.channel().remoteAddress();
       tls.handshakeFuture().addListener(done -> connections.handshakeEnded(peer, done.cause()));
       String host = peer instanceof InetSocketAddress ip ? ip.getAddress().getHostAddress() : "";
-      ctx.pipeline().addFirst(new HandshakeGate(() -> host));
+      // The wait for a turn must not make this the next connection to be replaced. In a long
+      // queue, every handshake would then be computed for a connection that is about to be closed.
+      ctx.pipeline()
+          .addFirst(new HandshakeGate(() -> host, () -> connections.setState(state, this)));
       // handlerRemoved() adds this handler again after the TLS handler. There the handshake does
       // not look like a request and a response.
       ctx.pipeline().remove(this);
@@ -384,8 +393,11 @@ final class HttpConnection extends ChannelDuplexHandler {
   }
 
   private State notBusy() {
-    if (servedRequests > 0) {
+    if (serving) {
       return State.SERVING;
+    }
+    if (requests > 0) {
+      return authenticated ? State.AUTHENTICATED : State.ANONYMOUS;
     }
     return used ? State.USED : State.UNUSED;
   }
@@ -419,17 +431,35 @@ final class HttpConnection extends ChannelDuplexHandler {
    * result when the request has ended.
    */
   Runnable requestStarted() {
-    if (servedRequests == 0 && !connections.hasRoomForRequest()) {
-      // As the newest of its group, the connection is at least the last to be replaced.
-      connections.setState(state, this);
-      return () -> {};
-    }
-    addServedRequests(1);
-    return () -> addServedRequests(-1);
+    requests++;
+    serving = serving || connections.hasRoomForRequest();
+    reportState();
+    return this::requestEnded;
   }
 
-  private void addServedRequests(int change) {
-    servedRequests += change;
+  /** Any thread, because a blocking route ends its response on a worker. */
+  private void requestEnded() {
+    if (context != null && !context.executor().inEventLoop()) {
+      context.executor().execute(this::requestEnded);
+      return;
+    }
+    requests--;
+    serving &= requests > 0;
+    reportState();
+  }
+
+  void setAuthenticated() {
+    authenticated = true;
+    if (state == State.ANONYMOUS) {
+      reportState();
+    }
+  }
+
+  boolean isAuthenticated() {
+    return authenticated;
+  }
+
+  private void reportState() {
     if (context != null) {
       reportState(context);
     }

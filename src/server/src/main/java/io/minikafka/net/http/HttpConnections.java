@@ -7,8 +7,11 @@ import io.minikafka.time.LogRateLimiter;
 import io.netty.channel.Channel;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
@@ -22,16 +25,19 @@ import org.jspecify.annotations.Nullable;
  * existing one, chosen by its {@link State}:
  *
  * <ol>
- *   <li>The unused and the used connections form two groups, and the larger group loses its oldest
- *       member. A flood of either kind thus replaces its own connections, and another client can
- *       still connect, send a request and get the response.
+ *   <li>The unused, the used and the anonymous connections form three groups, and the largest loses
+ *       its oldest member. A flood of any kind thus replaces its own connections, and another
+ *       client can still connect, send a request and get the response.
+ *   <li>The authenticated connections lose their oldest member instead if those groups together
+ *       have less than an eighth of the limit. It is spared until then, because its client could
+ *       not tell whether the request took effect.
  *   <li>If all connections are busy, one whose client has stopped reading is replaced.
  *   <li>If there is no such connection, the new one is closed.
  * </ol>
  *
  * <p>Any other request in progress, such as one over HTTP/1, makes its connection busy too, but
  * only {@linkplain #hasRoomForRequest within limits}, so that slow requests cannot lock out a
- * probe.
+ * probe. Beyond those limits, it makes its connection anonymous or authenticated.
  *
  * <p>For example, with 200 unused, 50 used and 6 busy connections at a limit of 256, a new
  * connection replaces the oldest unused one.
@@ -60,6 +66,8 @@ public final class HttpConnections {
   // Guarded by this. The ordered sets start with the connection whose state was set longest ago.
   private final SequencedSet<HttpConnection> unused = new LinkedHashSet<>();
   private final SequencedSet<HttpConnection> used = new LinkedHashSet<>();
+  private final SequencedSet<HttpConnection> anonymous = new LinkedHashSet<>();
+  private final SequencedSet<HttpConnection> authenticated = new LinkedHashSet<>();
   private final SequencedSet<HttpConnection> busy = new LinkedHashSet<>();
   private final SequencedSet<HttpConnection> serving = new LinkedHashSet<>();
   private final Set<HttpConnection> uncounted = new HashSet<>();
@@ -71,6 +79,10 @@ public final class HttpConnections {
     UNUSED,
     /** The connection has served a request, and is not busy. */
     USED,
+    /** A request found no room to be {@link #SERVING}. The client has not logged in. */
+    ANONYMOUS,
+    /** A request found no room to be {@link #SERVING}. The client has logged in. */
+    AUTHENTICATED,
     /** An open HTTP/2 stream has a complete request, or a response that has begun. */
     BUSY,
     /** A request other than gRPC is in progress, over HTTP/1 or with an incomplete body. */
@@ -84,7 +96,7 @@ public final class HttpConnections {
   }
 
   public synchronized int count() {
-    return unused.size() + used.size() + busyCount();
+    return unused.size() + used.size() + anonymous.size() + authenticated.size() + busyCount();
   }
 
   /** The number of connections that are {@link State#BUSY} or {@link State#SERVING}. */
@@ -143,9 +155,8 @@ public final class HttpConnections {
     Optional<HttpConnection> replaced = Optional.empty();
     synchronized (this) {
       if (count() >= settings.maxConnections()) {
-        SequencedSet<HttpConnection> larger = unused.size() >= used.size() ? unused : used;
         replaced =
-            larger.stream()
+            groupToShrink().stream()
                 .findFirst()
                 .or(() ->
                     Stream.concat(busy.stream(), serving.stream())
@@ -168,6 +179,13 @@ public final class HttpConnections {
     return true;
   }
 
+  private SequencedSet<HttpConnection> groupToShrink() {
+    int others = unused.size() + used.size() + anonymous.size();
+    return others < Math.max(1, limit() / 8) && !authenticated.isEmpty()
+        ? authenticated
+        : Collections.max(List.of(unused, used, anonymous), Comparator.comparingInt(Set::size));
+  }
+
   /**
    * Sets a connection's state. The connection becomes the newest in that state, even if the state
    * is unchanged.
@@ -181,6 +199,8 @@ public final class HttpConnections {
     return switch (state) {
       case UNUSED -> unused.add(connection);
       case USED -> used.add(connection);
+      case ANONYMOUS -> anonymous.add(connection);
+      case AUTHENTICATED -> authenticated.add(connection);
       case BUSY -> busy.add(connection);
       case SERVING -> serving.add(connection);
     };
@@ -225,6 +245,8 @@ public final class HttpConnections {
   private boolean remove(HttpConnection connection) {
     return unused.remove(connection)
         || used.remove(connection)
+        || anonymous.remove(connection)
+        || authenticated.remove(connection)
         || busy.remove(connection)
         || serving.remove(connection);
   }

@@ -42,7 +42,6 @@ public final class OpenCalls {
   private @Nullable Codec codec;
 
   private LongSupplier http1Body = () -> 0;
-  private boolean authenticated;
   private CallMemory.Usage reported = new CallMemory.Usage(0, 0, false, false);
 
   /** A stream's {@code size} property is the supplier that was given to {@link #admit}. */
@@ -144,7 +143,7 @@ public final class OpenCalls {
 
   /** Records that a call of this connection had valid credentials. */
   public void authenticated() {
-    authenticated = true;
+    connection.setAuthenticated();
   }
 
   /**
@@ -169,7 +168,10 @@ public final class OpenCalls {
   void report() {
     var now =
         new CallMemory.Usage(
-            channel.isActive() ? heldBytes() : 0, uploadBytes(), authenticated, isSingleResponse());
+            channel.isActive() ? heldBytes() : 0,
+            uploadBytes(),
+            connection.isAuthenticated(),
+            isSingleResponse());
     if (!now.equals(reported)) {
       reported = now;
       memory.update(connection, now).forEach(HttpConnection::evict);

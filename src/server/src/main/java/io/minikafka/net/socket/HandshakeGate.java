@@ -30,6 +30,7 @@ public final class HandshakeGate extends ChannelInboundHandlerAdapter {
   private static final Map<EventExecutor, LoginQueue> QUEUES = new ConcurrentHashMap<>();
 
   private final Supplier<String> address;
+  private final Runnable onOpen;
 
   /** A copy on the heap, because a read's buffer is many times as large. */
   private final ByteBuf held = Unpooled.buffer(0);
@@ -38,9 +39,11 @@ public final class HandshakeGate extends ChannelInboundHandlerAdapter {
 
   /**
    * @param address supplies the client's address, which a relay's handshake may change
+   * @param onOpen runs before the TLS handler gets the record
    */
-  public HandshakeGate(Supplier<String> address) {
+  public HandshakeGate(Supplier<String> address, Runnable onOpen) {
     this.address = address;
+    this.onOpen = onOpen;
   }
 
   /** Whether the client waits for the broker. That time must not count toward its timeouts. */
@@ -78,6 +81,7 @@ public final class HandshakeGate extends ChannelInboundHandlerAdapter {
   private ChannelHandlerContext open(ChannelHandlerContext context) {
     ByteBuf input = held.retain();
     context.pipeline().remove(this);
+    onOpen.run();
     return context.fireChannelRead(input);
   }
 

@@ -14,7 +14,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.DefaultChannelId;
+import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.local.LocalChannel;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
@@ -26,6 +28,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -122,15 +126,7 @@ class HttpConnectionTest {
 
   @Test
   void aHandshakeWaitsForItsTurnAndOnlyTheTimeAfterItCounts(@TempDir Path dir) throws Exception {
-    TestCertificate ca = TestCertificate.ca(dir, "ca", TestCertificate.EC);
-    SSLContext tls = ca.issue("broker", 1).context(ca);
-    SSLEngine engine = tls.createSSLEngine();
-    engine.setUseClientMode(false);
-    var channel = new EmbeddedChannel(new HttpConnection(all), new SslHandler(engine));
-    opened.add(channel);
-    run();
-
-    channel.pipeline().fireChannelRead(Unpooled.wrappedBuffer(ClientHellos.of(tls, "h2")));
+    EmbeddedChannel channel = openAndAwaitHandshake(dir);
     timers.advanceMs(2 * REQUEST_TIMEOUT_MS);
     assertTrue(channel.outboundMessages().isEmpty());
 
@@ -139,6 +135,31 @@ class HttpConnectionTest {
     assertEquals(List.of(), closed);
     advanceMs(REQUEST_TIMEOUT_MS + 1000);
     assertFalse(channel.isActive());
+  }
+
+  @Test
+  void aConnectionIsNotTheNextToBeEvictedAfterItsHandshake(@TempDir Path dir) throws Exception {
+    EmbeddedChannel handshaking = openAndAwaitHandshake(dir);
+    List<EmbeddedChannel> crowd = Stream.generate(this::open).limit(MOST - 1).toList();
+    run();
+
+    open();
+
+    assertEquals(1, open(List.of(handshaking)));
+    assertFalse(crowd.getFirst().isActive());
+  }
+
+  /** The handshake gets its turn at the next {@link #run}. */
+  private EmbeddedChannel openAndAwaitHandshake(Path dir) throws Exception {
+    TestCertificate ca = TestCertificate.ca(dir, "ca", TestCertificate.EC);
+    SSLContext tls = ca.issue("broker", 1).context(ca);
+    SSLEngine engine = tls.createSSLEngine();
+    engine.setUseClientMode(false);
+    var channel = new EmbeddedChannel(new HttpConnection(all), new SslHandler(engine));
+    opened.add(channel);
+    run();
+    channel.pipeline().fireChannelRead(Unpooled.wrappedBuffer(ClientHellos.of(tls, "h2")));
+    return channel;
   }
 
   @Test
@@ -230,16 +251,103 @@ class HttpConnectionTest {
 
   @Test
   void http1RequestsKeepOnlyHalfOfTheConnections() {
-    List<EmbeddedChannel> crowd = new ArrayList<>();
-    for (int i = 0; i < MOST; i++) {
-      crowd.add(open());
-      var _ = startRequest(crowd.getLast());
-    }
+    List<EmbeddedChannel> crowd = openWithRequests(MOST);
 
     EmbeddedChannel probe = open();
 
     assertEquals(MOST / 2, all.busyCount());
     assertEquals(MOST / 2 + 1, open(List.of(crowd.get(0), crowd.get(1), probe)));
+  }
+
+  @Test
+  void aRequestBeyondThatHalfOutlastsAFloodOfConnections() {
+    openWithRequests(MOST / 2);
+    List<EmbeddedChannel> working = openWithRequests(1);
+
+    for (int i = 0; i < 100; i++) {
+      open();
+    }
+
+    assertEquals(1, open(working));
+  }
+
+  @Test
+  void anAuthenticatedRequestOutlastsAFloodOfFailingLogins() {
+    openWithRequests(MOST / 2);
+    List<EmbeddedChannel> working = openWithRequests(1);
+    authenticate(working.getFirst());
+
+    openWithRequests(100);
+
+    assertEquals(1, open(working));
+  }
+
+  @Test
+  void anIdleConnectionIsEvictedBeforeAuthenticatedRequests() {
+    EmbeddedChannel idle = open();
+    Runnable end = startRequest(idle);
+    List<EmbeddedChannel> working = openWithRequests(MOST - 1);
+    working.forEach(HttpConnectionTest::authenticate);
+    end.run();
+
+    open();
+
+    assertEquals(MOST - 1, open(working));
+    assertFalse(idle.isActive());
+  }
+
+  @Test
+  void aRequestThatEndsOnAWorkerIsCountedOnTheEventLoop() throws Exception {
+    var loop = new DefaultEventLoop();
+    var channel = new LocalChannel();
+    var connection = new HttpConnection(all);
+    var resume = new CompletableFuture<Void>();
+    try {
+      loop.register(channel).sync();
+      Runnable end =
+          loop.submit(
+                  () -> {
+                    channel.pipeline().addLast(connection);
+                    all.admit(connection);
+                    return connection.requestStarted();
+                  })
+              .get();
+      loop.execute(resume::join);
+
+      end.run();
+
+      assertEquals(1, all.busyCount());
+      resume.complete(null);
+      assertEquals(0, loop.submit(all::busyCount).get());
+    } finally {
+      resume.complete(null);
+      channel.close().sync();
+      loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
+    }
+  }
+
+  @Test
+  void authenticatedRequestsDoNotKeepAProbeOut() {
+    List<EmbeddedChannel> crowd = openWithRequests(MOST);
+    crowd.forEach(HttpConnectionTest::authenticate);
+
+    EmbeddedChannel probe = open();
+
+    assertEquals(1, open(List.of(probe)));
+    assertFalse(crowd.get(MOST / 2).isActive());
+  }
+
+  private List<EmbeddedChannel> openWithRequests(int count) {
+    List<EmbeddedChannel> channels = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      channels.add(open());
+      var _ = startRequest(channels.getLast());
+    }
+    return channels;
+  }
+
+  private static void authenticate(EmbeddedChannel channel) {
+    channel.pipeline().get(HttpConnection.class).setAuthenticated();
   }
 
   @Test
