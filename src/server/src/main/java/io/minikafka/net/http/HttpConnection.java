@@ -141,6 +141,8 @@ final class HttpConnection extends ChannelDuplexHandler {
     usedNanos = awaitingSinceNanos;
     sentNanos = awaitingSinceNanos;
     scheduleCheck(ctx);
+    // Unlike an ordinary task, a scheduled one runs after the loop has polled its sockets again.
+    var _ = ctx.executor().schedule(() -> connections.polled(this), 0, MILLISECONDS);
     ctx.pipeline().addLast(new InvalidRequests());
     ctx.fireChannelActive();
     SslHandler tls = ctx.pipeline().get(SslHandler.class);

@@ -7,11 +7,8 @@ import io.minikafka.time.LogRateLimiter;
 import io.netty.channel.Channel;
 import java.net.SocketAddress;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
@@ -25,12 +22,13 @@ import org.jspecify.annotations.Nullable;
  * existing one, chosen by its {@link State}:
  *
  * <ol>
- *   <li>The unused, the used and the anonymous connections form three groups, and the largest loses
- *       its oldest member. A flood of any kind thus replaces its own connections, and another
- *       client can still connect, send a request and get the response.
- *   <li>The authenticated connections lose their oldest member instead if those groups together
- *       have less than an eighth of the limit. It is spared until then, because its client could
- *       not tell whether the request took effect.
+ *   <li>The unused, the used and the anonymous connections form three groups. The unused one loses
+ *       its oldest member if it has half of them, and otherwise the larger other group does. A
+ *       flood of any kind thus replaces its own connections, and another client can still connect,
+ *       send a request and get the response.
+ *   <li>The oldest authenticated connection is replaced instead if those groups together have less
+ *       than an eighth of the limit. It is spared until then, because its client could not tell
+ *       whether the request took effect.
  *   <li>If all connections are busy, one whose client has stopped reading is replaced.
  *   <li>If there is no such connection, the new one is closed.
  * </ol>
@@ -45,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Two kinds of connection hold a file descriptor without being counted: those that are accepted
  * but not yet admitted, and those that are replaced but not yet closed. At {@link #MAX_UNCOUNTED}
  * of them, the listener stops accepting until there are fewer. Further clients wait in the kernel's
- * backlog.
+ * backlog. A connection that its event loop has not polled yet also counts toward that pause.
+ * Otherwise a busy loop would replace connections whose requests it has not read.
  *
  * <p>Thread-safe. No method blocks.
  */
@@ -71,6 +70,7 @@ public final class HttpConnections {
   private final SequencedSet<HttpConnection> busy = new LinkedHashSet<>();
   private final SequencedSet<HttpConnection> serving = new LinkedHashSet<>();
   private final Set<HttpConnection> uncounted = new HashSet<>();
+  private final Set<HttpConnection> unpolled = new HashSet<>();
   private final Set<Channel> pausedListeners = new HashSet<>();
 
   /** The state of a connection, which decides whether a new one may replace it. */
@@ -128,20 +128,24 @@ public final class HttpConnections {
   /** Records a connection that any listener has accepted. Runs on that listener's thread. */
   synchronized void accepted(HttpConnection connection, Channel listener) {
     uncounted.add(connection);
-    if (uncounted.size() >= MAX_UNCOUNTED) {
+    if (mustPause()) {
       pausedListeners.add(listener);
       listener.config().setAutoRead(false);
     }
   }
 
-  /**
-   * Called when a connection is admitted, closed or exempted. Resumes the paused listeners once
-   * there are few enough uncounted connections.
-   */
-  private void removeUncounted(HttpConnection connection) {
-    if (uncounted.remove(connection)
-        && uncounted.size() < MAX_UNCOUNTED
-        && !pausedListeners.isEmpty()) {
+  /** Records that the event loop has looked for an admitted connection's first bytes. */
+  synchronized void polled(HttpConnection connection) {
+    unpolled.remove(connection);
+    resumeListeners();
+  }
+
+  private boolean mustPause() {
+    return uncounted.size() + unpolled.size() >= MAX_UNCOUNTED;
+  }
+
+  private void resumeListeners() {
+    if (!mustPause()) {
       pausedListeners.forEach(listener -> listener.config().setAutoRead(true));
       pausedListeners.clear();
     }
@@ -156,8 +160,7 @@ public final class HttpConnections {
     synchronized (this) {
       if (count() >= settings.maxConnections()) {
         replaced =
-            groupToShrink().stream()
-                .findFirst()
+            oldestOf(groupToShrink())
                 .or(() ->
                     Stream.concat(busy.stream(), serving.stream())
                         .filter(HttpConnection::isStalled)
@@ -169,7 +172,8 @@ public final class HttpConnections {
         uncounted.add(replaced.get());
       }
       unused.add(connection);
-      removeUncounted(connection);
+      uncounted.remove(connection);
+      unpolled.add(connection);
     }
     observer.onHttpConnection(true);
     replaced.ifPresent(one -> {
@@ -179,11 +183,23 @@ public final class HttpConnections {
     return true;
   }
 
+  /** Prefers a connection that has had the chance to show its request. */
+  private Optional<HttpConnection> oldestOf(SequencedSet<HttpConnection> group) {
+    return group.stream()
+        .filter(one -> !unpolled.contains(one))
+        .findFirst()
+        .or(() -> group.stream().findFirst());
+  }
+
   private SequencedSet<HttpConnection> groupToShrink() {
-    int others = unused.size() + used.size() + anonymous.size();
-    return others < Math.max(1, limit() / 8) && !authenticated.isEmpty()
-        ? authenticated
-        : Collections.max(List.of(unused, used, anonymous), Comparator.comparingInt(Set::size));
+    int withRequests = used.size() + anonymous.size();
+    if (unused.size() + withRequests < Math.max(1, limit() / 8) && !authenticated.isEmpty()) {
+      return authenticated;
+    }
+    if (unused.size() >= withRequests) {
+      return unused;
+    }
+    return used.size() >= anonymous.size() ? used : anonymous;
   }
 
   /**
@@ -211,7 +227,9 @@ public final class HttpConnections {
     boolean counted;
     synchronized (this) {
       counted = remove(connection);
-      removeUncounted(connection);
+      uncounted.remove(connection);
+      unpolled.remove(connection);
+      resumeListeners();
     }
     if (counted) {
       observer.onHttpConnection(false);

@@ -179,6 +179,43 @@ class HttpConnectionTest {
   }
 
   @Test
+  void aConnectionIsNotEvictedBeforeItsEventLoopHasPolledIt() {
+    var unread = new HttpConnection(all);
+    all.admit(unread);
+    List<EmbeddedChannel> silent = Stream.generate(this::open).limit(MOST - 1).toList();
+    run();
+
+    open();
+
+    assertFalse(silent.getFirst().isActive());
+    all.ended(unread);
+  }
+
+  @Test
+  void acceptingPausesWhileManyConnectionsAwaitTheirFirstPoll() {
+    var large =
+        new HttpConnections(
+            new HttpSettings(256, REQUEST_TIMEOUT_MS, IDLE_TIMEOUT_MS, SEND_TIMEOUT_MS),
+            timers,
+            new EngineObserver() {});
+    var listener = new EmbeddedChannel();
+    List<HttpConnection> unread =
+        Stream.generate(() -> new HttpConnection(large))
+            .limit(HttpConnections.MAX_UNCOUNTED)
+            .toList();
+    for (HttpConnection connection : unread) {
+      assertTrue(listener.config().isAutoRead());
+      large.accepted(connection, listener);
+      large.admit(connection);
+    }
+    assertFalse(listener.config().isAutoRead());
+
+    large.polled(unread.getFirst());
+
+    assertTrue(listener.config().isAutoRead());
+  }
+
+  @Test
   void idleConnectionsAreEvictedBeforeOneThatHasJustOpened() {
     EmbeddedChannel first = openAndAsk();
     EmbeddedChannel second = openAndAsk();
@@ -551,6 +588,7 @@ class HttpConnectionTest {
     assertFalse(listener.config().isAutoRead());
     accepted.get(1).register();
     opened.add(accepted.get(1));
+    run();
     assertTrue(listener.config().isAutoRead());
   }
 

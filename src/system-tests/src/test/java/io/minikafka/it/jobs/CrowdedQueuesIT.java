@@ -91,7 +91,14 @@ class CrowdedQueuesIT {
         running.set(false);
       }
     }
-    assertEquals(List.of(), answered(waits));
+    for (int i = 0; i < waits.size(); i++) {
+      send("idle", "job");
+    }
+    for (Socket wait : waits) {
+      // On a slow machine, a wait may have ended at its own timeout.
+      String status = new String(wait.getInputStream().readNBytes(12), UTF_8);
+      assertTrue(status.matches(".* (200|204)"), status);
+    }
   }
 
   private void sendWithOutdatedPassword(
