@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class CrowdedQueuesIT {
   private static final int MAX_WAITING = 96;
+  private static final Duration WAIT = Duration.ofSeconds(60);
   private static final String LOGIN = "admin:" + TestAcls.PASSWORD;
   private static final String OUTDATED_LOGIN = "shop:outdated-password";
 
@@ -74,6 +76,7 @@ class CrowdedQueuesIT {
   @Test
   void anOutdatedPasswordTakesNoPlaceOfOthers() throws Exception {
     createTopic("idle", 1);
+    long firstTimeoutNanos = System.nanoTime() + WAIT.toNanos();
     List<Socket> waits = fillWaits("idlers", "idle");
     var statuses = new ConcurrentLinkedQueue<Integer>();
     var running = new AtomicBoolean(true);
@@ -95,9 +98,10 @@ class CrowdedQueuesIT {
       send("idle", "job");
     }
     for (Socket wait : waits) {
-      // On a slow machine, a wait may have ended at its own timeout.
       String status = new String(wait.getInputStream().readNBytes(12), UTF_8);
-      assertTrue(status.matches(".* (200|204)"), status);
+      // On a slow machine, a wait may have ended at its own timeout, but never before it.
+      boolean timedOut = status.endsWith(" 204") && System.nanoTime() - firstTimeoutNanos >= 0;
+      assertTrue(status.endsWith(" 200") || timedOut, status);
     }
   }
 
@@ -251,7 +255,8 @@ class CrowdedQueuesIT {
   }
 
   private Socket next(String group, String topic) throws IOException {
-    return open(LOGIN, "groups/%s/topics/%s/next?wait=60s".formatted(group, topic), "", "");
+    String path = "groups/%s/topics/%s/next?wait=%ds".formatted(group, topic, WAIT.toSeconds());
+    return open(LOGIN, path, "", "");
   }
 
   private void send(String topic, String job) throws IOException {
