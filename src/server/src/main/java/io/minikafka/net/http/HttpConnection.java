@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * Only {@link #exempt} removes it permanently.
  *
  * <p>Everything runs on the channel's event loop, except that any thread may call {@link #close},
- * {@link #evict}, {@link #isStalled} and {@link #requestEnded}.
+ * {@link #evict}, {@link #isStalled}, {@link #address} and {@link #requestEnded}.
  */
 final class HttpConnection extends ChannelDuplexHandler {
   /** The longest time between two checks of the timeouts. Short timeouts are checked more often. */
@@ -107,6 +107,9 @@ final class HttpConnection extends ChannelDuplexHandler {
   /** Read by any thread. */
   private volatile boolean stalled;
 
+  /** The client's address, if the connection has TLS. It is set before the handshake is queued. */
+  private String address = "";
+
   HttpConnection(HttpConnections connections) {
     this.connections = connections;
   }
@@ -149,11 +152,8 @@ final class HttpConnection extends ChannelDuplexHandler {
     if (tls != null) {
       SocketAddress peer = ctx.channel().remoteAddress();
       tls.handshakeFuture().addListener(done -> connections.handshakeEnded(peer, done.cause()));
-      String host = peer instanceof InetSocketAddress ip ? ip.getAddress().getHostAddress() : "";
-      // The wait for a turn must not make this the next connection to be replaced. In a long
-      // queue, every handshake would then be computed for a connection that is about to be closed.
-      ctx.pipeline()
-          .addFirst(new HandshakeGate(() -> host, () -> connections.setState(state, this)));
+      address = peer instanceof InetSocketAddress ip ? ip.getAddress().getHostAddress() : "";
+      ctx.pipeline().addFirst(new HandshakeGate(this::address, this::reportState));
       // handlerRemoved() adds this handler again after the TLS handler. There the handshake does
       // not look like a request and a response.
       ctx.pipeline().remove(this);
@@ -274,6 +274,10 @@ final class HttpConnection extends ChannelDuplexHandler {
     return stalled;
   }
 
+  String address() {
+    return address;
+  }
+
   /** Closes the connection to free memory. */
   void evict() {
     connections.warn(
@@ -304,7 +308,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     updateState(ctx);
     HttpSettings settings = connections.settings();
     long now = connections.timers().nanoTime();
-    if (HandshakeGate.isWaiting(ctx.pipeline())) {
+    if (state == State.QUEUED) {
       awaitRequest();
     }
     boolean unread = isSendBlocked(ctx);
@@ -356,7 +360,7 @@ final class HttpConnection extends ChannelDuplexHandler {
 
   private void reportState(ChannelHandlerContext ctx) {
     Optional<Http2Connection> streams = http2(ctx);
-    State now = streams.map(open -> http2State(ctx, open)).orElseGet(this::notBusy);
+    State now = streams.map(open -> http2State(ctx, open)).orElseGet(() -> notBusy(ctx));
     if (now != state || wroteSinceUpdate) {
       state = now;
       wroteSinceUpdate = false;
@@ -383,7 +387,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     } else if (!awaitingRequest) {
       awaitRequest();
     }
-    return notBusy();
+    return notBusy(ctx);
   }
 
   /**
@@ -394,14 +398,17 @@ final class HttpConnection extends ChannelDuplexHandler {
     return ctx.pipeline().get(HttpRequestDecoder.class) != null;
   }
 
-  private State notBusy() {
+  private State notBusy(ChannelHandlerContext ctx) {
     if (serving) {
       return State.SERVING;
     }
     if (requests > 0) {
       return authenticated ? State.AUTHENTICATED : State.ANONYMOUS;
     }
-    return used ? State.USED : State.UNUSED;
+    if (used) {
+      return State.USED;
+    }
+    return HandshakeGate.isWaiting(ctx.pipeline()) ? State.QUEUED : State.UNUSED;
   }
 
   private static boolean anyBusy(Http2Connection streams) {

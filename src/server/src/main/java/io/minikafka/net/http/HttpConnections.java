@@ -7,8 +7,11 @@ import io.minikafka.time.LogRateLimiter;
 import io.netty.channel.Channel;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
@@ -22,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * existing one, chosen by its {@link State}:
  *
  * <ol>
+ *   <li>If the queued handshakes outnumber the three groups below together, the address with the
+ *       most of them loses its newest. Otherwise they are spared: their age only shows how long the
+ *       broker has let them wait, and the oldest is the next to be served.
  *   <li>The unused, the used and the anonymous connections form three groups. The unused one loses
  *       its oldest member if it has half of them, and otherwise the larger other group does. A
  *       flood of any kind thus replaces its own connections, and another client can still connect,
@@ -62,19 +68,16 @@ public final class HttpConnections {
   private final EngineObserver observer;
   private final LogRateLimiter warnings = new LogRateLimiter(Duration.ofMinutes(1));
 
-  // Guarded by this. The ordered sets start with the connection whose state was set longest ago.
-  private final SequencedSet<HttpConnection> unused = new LinkedHashSet<>();
-  private final SequencedSet<HttpConnection> used = new LinkedHashSet<>();
-  private final SequencedSet<HttpConnection> anonymous = new LinkedHashSet<>();
-  private final SequencedSet<HttpConnection> authenticated = new LinkedHashSet<>();
-  private final SequencedSet<HttpConnection> busy = new LinkedHashSet<>();
-  private final SequencedSet<HttpConnection> serving = new LinkedHashSet<>();
+  // Guarded by this. Each ordered set starts with the connection whose state was set longest ago.
+  private final Map<State, SequencedSet<HttpConnection>> byState = new EnumMap<>(State.class);
   private final Set<HttpConnection> uncounted = new HashSet<>();
   private final Set<HttpConnection> unpolled = new HashSet<>();
   private final Set<Channel> pausedListeners = new HashSet<>();
 
   /** The state of a connection, which decides whether a new one may replace it. */
   enum State {
+    /** The client's TLS handshake waits for its turn. */
+    QUEUED,
     /** The connection has not served a request yet. */
     UNUSED,
     /** The connection has served a request, and is not busy. */
@@ -96,12 +99,12 @@ public final class HttpConnections {
   }
 
   public synchronized int count() {
-    return unused.size() + used.size() + anonymous.size() + authenticated.size() + busyCount();
+    return byState.values().stream().mapToInt(Set::size).sum();
   }
 
   /** The number of connections that are {@link State#BUSY} or {@link State#SERVING}. */
   public synchronized int busyCount() {
-    return busy.size() + serving.size();
+    return in(State.BUSY).size() + in(State.SERVING).size();
   }
 
   /**
@@ -109,7 +112,7 @@ public final class HttpConnections {
    * of the connections that streams must leave to probes.
    */
   synchronized boolean hasRoomForRequest() {
-    return serving.size() < limit() / 2
+    return in(State.SERVING).size() < limit() / 2
         && new HttpUse(count(), busyCount(), limit()).hasRoomForStream();
   }
 
@@ -159,19 +162,14 @@ public final class HttpConnections {
     Optional<HttpConnection> replaced = Optional.empty();
     synchronized (this) {
       if (count() >= settings.maxConnections()) {
-        replaced =
-            oldestOf(groupToShrink())
-                .or(() ->
-                    Stream.concat(busy.stream(), serving.stream())
-                        .filter(HttpConnection::isStalled)
-                        .findFirst());
+        replaced = chooseReplaced().or(this::findStalled);
         if (replaced.isEmpty()) {
           return false;
         }
         remove(replaced.get());
         uncounted.add(replaced.get());
       }
-      unused.add(connection);
+      in(State.UNUSED).add(connection);
       uncounted.remove(connection);
       unpolled.add(connection);
     }
@@ -183,23 +181,50 @@ public final class HttpConnections {
     return true;
   }
 
-  /** Prefers a connection that has had the chance to show its request. */
-  private Optional<HttpConnection> oldestOf(SequencedSet<HttpConnection> group) {
-    return group.stream()
-        .filter(one -> !unpolled.contains(one))
-        .findFirst()
-        .or(() -> group.stream().findFirst());
+  private Optional<HttpConnection> chooseReplaced() {
+    int unused = in(State.UNUSED).size();
+    int used = in(State.USED).size();
+    int anonymous = in(State.ANONYMOUS).size();
+    int queued = in(State.QUEUED).size();
+    int replaceable = unused + used + anonymous;
+    if (replaceable + queued < Math.max(1, limit() / 8) && !in(State.AUTHENTICATED).isEmpty()) {
+      return oldest(State.AUTHENTICATED);
+    }
+    if (queued > replaceable) {
+      return newestQueuedOfBusiestAddress();
+    }
+    if (unused >= used + anonymous) {
+      return oldest(State.UNUSED);
+    }
+    return oldest(used >= anonymous ? State.USED : State.ANONYMOUS);
   }
 
-  private SequencedSet<HttpConnection> groupToShrink() {
-    int withRequests = used.size() + anonymous.size();
-    if (unused.size() + withRequests < Math.max(1, limit() / 8) && !authenticated.isEmpty()) {
-      return authenticated;
+  /** Prefers a connection that has had the chance to show its request. */
+  private Optional<HttpConnection> oldest(State state) {
+    return in(state).stream()
+        .filter(one -> !unpolled.contains(one))
+        .findFirst()
+        .or(() -> in(state).stream().findFirst());
+  }
+
+  private Optional<HttpConnection> newestQueuedOfBusiestAddress() {
+    Map<String, Integer> counts = new HashMap<>();
+    HttpConnection newest = null;
+    int most = 0;
+    for (HttpConnection connection : in(State.QUEUED)) {
+      int count = counts.merge(connection.address(), 1, Integer::sum);
+      if (count >= most) {
+        most = count;
+        newest = connection;
+      }
     }
-    if (unused.size() >= withRequests) {
-      return unused;
-    }
-    return used.size() >= anonymous.size() ? used : anonymous;
+    return Optional.ofNullable(newest);
+  }
+
+  private Optional<HttpConnection> findStalled() {
+    return Stream.concat(in(State.BUSY).stream(), in(State.SERVING).stream())
+        .filter(HttpConnection::isStalled)
+        .findFirst();
   }
 
   /**
@@ -209,17 +234,7 @@ public final class HttpConnections {
    * @return false if the connection is no longer counted, for example because it was replaced
    */
   synchronized boolean setState(State state, HttpConnection connection) {
-    if (!remove(connection)) {
-      return false;
-    }
-    return switch (state) {
-      case UNUSED -> unused.add(connection);
-      case USED -> used.add(connection);
-      case ANONYMOUS -> anonymous.add(connection);
-      case AUTHENTICATED -> authenticated.add(connection);
-      case BUSY -> busy.add(connection);
-      case SERVING -> serving.add(connection);
-    };
+    return remove(connection) && in(state).add(connection);
   }
 
   /** Stops counting a connection that is closed or exempted. */
@@ -261,11 +276,15 @@ public final class HttpConnections {
   }
 
   private boolean remove(HttpConnection connection) {
-    return unused.remove(connection)
-        || used.remove(connection)
-        || anonymous.remove(connection)
-        || authenticated.remove(connection)
-        || busy.remove(connection)
-        || serving.remove(connection);
+    for (Set<HttpConnection> group : byState.values()) {
+      if (group.remove(connection)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private SequencedSet<HttpConnection> in(State state) {
+    return byState.computeIfAbsent(state, _ -> new LinkedHashSet<>());
   }
 }

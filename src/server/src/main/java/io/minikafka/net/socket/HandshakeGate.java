@@ -30,7 +30,7 @@ public final class HandshakeGate extends ChannelInboundHandlerAdapter {
   private static final Map<EventExecutor, LoginQueue> QUEUES = new ConcurrentHashMap<>();
 
   private final Supplier<String> address;
-  private final Runnable onOpen;
+  private final Runnable onChange;
 
   /** A copy on the heap, because a read's buffer is many times as large. */
   private final ByteBuf held = Unpooled.buffer(0);
@@ -39,11 +39,11 @@ public final class HandshakeGate extends ChannelInboundHandlerAdapter {
 
   /**
    * @param address supplies the client's address, which a relay's handshake may change
-   * @param onOpen runs before the TLS handler gets the record
+   * @param onChange runs whenever {@link #isWaiting} may have changed
    */
-  public HandshakeGate(Supplier<String> address, Runnable onOpen) {
+  public HandshakeGate(Supplier<String> address, Runnable onChange) {
     this.address = address;
-    this.onOpen = onOpen;
+    this.onChange = onChange;
   }
 
   /** Whether the client waits for the broker. That time must not count toward its timeouts. */
@@ -68,6 +68,7 @@ public final class HandshakeGate extends ChannelInboundHandlerAdapter {
           QUEUES
               .computeIfAbsent(context.executor(), HandshakeGate::newQueue)
               .submit(address.get(), "", () -> open(context).fireChannelReadComplete());
+      onChange.run();
     }
   }
 
@@ -81,7 +82,7 @@ public final class HandshakeGate extends ChannelInboundHandlerAdapter {
   private ChannelHandlerContext open(ChannelHandlerContext context) {
     ByteBuf input = held.retain();
     context.pipeline().remove(this);
-    onOpen.run();
+    onChange.run();
     return context.fireChannelRead(input);
   }
 

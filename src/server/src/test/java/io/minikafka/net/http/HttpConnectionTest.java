@@ -24,6 +24,9 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.ssl.SslHandler;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -149,15 +152,67 @@ class HttpConnectionTest {
     assertFalse(crowd.getFirst().isActive());
   }
 
-  /** The handshake gets its turn at the next {@link #run}. */
-  private EmbeddedChannel openAndAwaitHandshake(Path dir) throws Exception {
+  @Test
+  void anIdleConnectionIsEvictedBeforeQueuedHandshakes(@TempDir Path dir) throws Exception {
+    SSLContext tls = tlsContext(dir);
+    List<EmbeddedChannel> idle = List.of(openAndAsk(), openAndAsk());
+    List<EmbeddedChannel> queued = List.of(queueHandshake(tls, 1), queueHandshake(tls, 1));
+
+    open();
+
+    assertEquals(2, open(queued));
+    assertEquals(1, open(idle));
+  }
+
+  @Test
+  void aQueuedHandshakeOutlastsAFloodOfSilentConnections(@TempDir Path dir) throws Exception {
+    EmbeddedChannel queued = openAndAwaitHandshake(dir);
+
+    for (int i = 0; i < 100; i++) {
+      open().runPendingTasks();
+    }
+
+    assertEquals(1, open(List.of(queued)));
+  }
+
+  @Test
+  void aFloodOfHandshakesEvictsOnlyItsOwnNewest(@TempDir Path dir) throws Exception {
+    SSLContext tls = tlsContext(dir);
+    EmbeddedChannel scraper = openAndAsk();
+    EmbeddedChannel first = queueHandshake(tls, 1);
+    queueHandshake(tls, 1);
+    EmbeddedChannel probe = queueHandshake(tls, 2);
+
+    for (int i = 0; i < 20; i++) {
+      queueHandshake(tls, 1);
+    }
+
+    assertEquals(3, open(List.of(scraper, first, probe)));
+    assertEquals(20, closed.size());
+  }
+
+  private static SSLContext tlsContext(Path dir) throws Exception {
     TestCertificate ca = TestCertificate.ca(dir, "ca", TestCertificate.EC);
-    SSLContext tls = ca.issue("broker", 1).context(ca);
+    return ca.issue("broker", 1).context(ca);
+  }
+
+  private EmbeddedChannel openAndAwaitHandshake(Path dir) throws Exception {
+    return queueHandshake(tlsContext(dir), 1);
+  }
+
+  /** The handshake gets its turn at the next {@link #run}. */
+  private EmbeddedChannel queueHandshake(SSLContext tls, int host) throws Exception {
     SSLEngine engine = tls.createSSLEngine();
     engine.setUseClientMode(false);
-    var channel = new EmbeddedChannel(new HttpConnection(all), new SslHandler(engine));
+    var channel =
+        new EmbeddedChannel(new HttpConnection(all), new SslHandler(engine)) {
+          @Override
+          protected SocketAddress remoteAddress0() {
+            return new InetSocketAddress(InetAddress.ofLiteral("127.0.0." + host), 1);
+          }
+        };
     opened.add(channel);
-    run();
+    channel.runPendingTasks();
     channel.pipeline().fireChannelRead(Unpooled.wrappedBuffer(ClientHellos.of(tls, "h2")));
     return channel;
   }
