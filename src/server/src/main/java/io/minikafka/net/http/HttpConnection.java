@@ -1,6 +1,7 @@
 package io.minikafka.net.http;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.minikafka.Timers;
 import io.minikafka.net.http.HttpConnections.State;
@@ -42,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * Only {@link #exempt} removes it permanently.
  *
  * <p>Everything runs on the channel's event loop, except that any thread may call {@link #close},
- * {@link #evict}, {@link #isStalled}, {@link #address} and {@link #requestEnded}.
+ * {@link #evict}, {@link #isStalled}, {@link #isIdle}, {@link #address} and {@link #requestEnded}.
  */
 final class HttpConnection extends ChannelDuplexHandler {
   /** The longest time between two checks of the timeouts. Short timeouts are checked more often. */
@@ -90,7 +91,7 @@ final class HttpConnection extends ChannelDuplexHandler {
   private long awaitingSinceNanos;
 
   /** When the connection last had a request or a response. The idle timeout runs from then. */
-  private long usedNanos;
+  private volatile long usedNanos;
 
   /** The requests between {@link #requestStarted} and their end. */
   private int requests;
@@ -272,6 +273,11 @@ final class HttpConnection extends ChannelDuplexHandler {
   /** Whether the client has read nothing of a pending response for a second. */
   boolean isStalled() {
     return stalled;
+  }
+
+  /** Whether the connection has had no request or response for a second. */
+  boolean isIdle() {
+    return connections.timers().nanoTime() - usedNanos >= SECONDS.toNanos(1);
   }
 
   String address() {

@@ -25,16 +25,16 @@ import org.jspecify.annotations.Nullable;
  * existing one, chosen by its {@link State}:
  *
  * <ol>
- *   <li>If the queued handshakes outnumber the three groups below together, the address with the
- *       most of them loses its newest. Otherwise they are spared: their age only shows how long the
- *       broker has let them wait, and the oldest is the next to be served.
  *   <li>The unused, the used and the anonymous connections form three groups. The unused one loses
- *       its oldest member if it has half of them, and otherwise the larger other group does. A
- *       flood of any kind thus replaces its own connections, and another client can still connect,
- *       send a request and get the response.
- *   <li>The oldest authenticated connection is replaced instead if those groups together have less
- *       than an eighth of the limit. It is spared until then, because its client could not tell
- *       whether the request took effect.
+ *       its oldest member if it has half of them, and otherwise the larger other group does. Such a
+ *       flood thus replaces its own connections, and another client can still connect, send a
+ *       request and get the response.
+ *   <li>If the queued handshakes outnumber those groups, an idle used connection is replaced
+ *       instead. Without one, the address with the most queued handshakes loses its newest. The
+ *       oldest are spared, because they are about to be served.
+ *   <li>The oldest authenticated connection is replaced instead if those groups and the queued
+ *       handshakes have less than an eighth of the limit. It is spared until then, because its
+ *       client could not tell whether the request took effect.
  *   <li>If all connections are busy, one whose client has stopped reading is replaced.
  *   <li>If there is no such connection, the new one is closed.
  * </ol>
@@ -191,7 +191,9 @@ public final class HttpConnections {
       return oldest(State.AUTHENTICATED);
     }
     if (queued > replaceable) {
-      return newestQueuedOfBusiestAddress();
+      return oldest(State.USED)
+          .filter(HttpConnection::isIdle)
+          .or(this::newestQueuedOfBusiestAddress);
     }
     if (unused >= used + anonymous) {
       return oldest(State.UNUSED);

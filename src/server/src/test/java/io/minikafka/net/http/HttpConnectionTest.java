@@ -165,6 +165,20 @@ class HttpConnectionTest {
   }
 
   @Test
+  void aLeakedConnectionIsEvictedEvenIfMostAreQueued(@TempDir Path dir) throws Exception {
+    SSLContext tls = tlsContext(dir);
+    openAndAsk();
+    advanceMs(1000);
+    List<EmbeddedChannel> queued = new ArrayList<>();
+
+    for (int i = 0; i < MOST; i++) {
+      queued.add(queueHandshake(tls, 1));
+    }
+
+    assertEquals(MOST, open(queued));
+  }
+
+  @Test
   void aQueuedHandshakeOutlastsAFloodOfSilentConnections(@TempDir Path dir) throws Exception {
     EmbeddedChannel queued = openAndAwaitHandshake(dir);
 
