@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>The unused, the used and the anonymous connections form three groups. The unused one loses
- *       its oldest member if it has half of them, and otherwise the larger other group does. Such a
- *       flood thus replaces its own connections, and another client can still connect, send a
- *       request and get the response.
+ *       its oldest member if it has half of them, and otherwise the larger other group does. A
+ *       client that opens many connections thus replaces its own, and another client can still
+ *       connect, send a request and get the response.
  *   <li>If the queued handshakes outnumber those groups, an idle used connection is replaced
  *       instead. Without one, the address with the most queued handshakes loses its newest. The
  *       oldest are spared, because they are about to be served.
@@ -231,12 +231,12 @@ public final class HttpConnections {
 
   /**
    * Sets a connection's state. The connection becomes the newest in that state, even if the state
-   * is unchanged.
-   *
-   * @return false if the connection is no longer counted, for example because it was replaced
+   * is unchanged. A connection that was replaced or has ended is not counted again.
    */
-  synchronized boolean setState(State state, HttpConnection connection) {
-    return remove(connection) && in(state).add(connection);
+  synchronized void setState(State state, HttpConnection connection) {
+    if (remove(connection)) {
+      in(state).add(connection);
+    }
   }
 
   /** Stops counting a connection that is closed or exempted. */
