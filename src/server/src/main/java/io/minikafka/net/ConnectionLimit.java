@@ -232,7 +232,9 @@ final class ConnectionLimit {
             .toList();
     return String.format(
         Locale.ROOT,
-        "No address stands out. The largest have %,d of %,d connections: %s. In all, %,d are abandoned.",
+        "No address has more than %,d abandoned connections. The largest have %,d of %,d"
+            + " connections: %s. In all, %,d are abandoned.",
+        allowance,
         largest.stream().mapToInt(address -> regular.of(address).size()).sum(),
         regular.size,
         largest.stream()

@@ -226,7 +226,9 @@ class SharedLimitsTest {
 
       assertEquals(26, faulty.leakConnections(FaultyApplication.ADDRESS, 30));
       List<String> nobody =
-          List.of("No address stands out", "80 of 80 connections: 127.0.0.3 (50), 127.0.0.2 (30)");
+          List.of(
+              "No address has more than 10",
+              "80 of 80 connections: 127.0.0.3 (50), 127.0.0.2 (30)");
       awaitText(log::lines, nobody);
       awaitText(this::limitFindings, nobody);
 

@@ -106,8 +106,8 @@ class ConnectionLimitTest {
     assertEquals(Optional.empty(), limit.admit("new", false, false));
     assertEquals(1, evicted.size());
     assertEquals(
-        "No address stands out. The largest have 10 of 10 connections: large (9), new (1)."
-            + " In all, 2 are abandoned.",
+        "No address has more than 2 abandoned connections. The largest have 10 of 10 connections:"
+            + " large (9), new (1). In all, 2 are abandoned.",
         holder());
   }
 

@@ -128,7 +128,7 @@ class LeakingApplicationIT {
           new QuietJavaApplication("[::1]:" + leakPort, "small-" + second, 1).close();
         }
       }
-      assertDoctorBlamesOnly(addresses == 1 ? "Address 127.0.1.1 has" : "No address stands out");
+      assertDoctorBlamesOnly(addresses == 1 ? "Address 127.0.1.1 has" : "No address has more than");
       large.sendAndRead();
       large.assertUndisturbed();
     }
