@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -48,6 +49,7 @@ class LeakingApplicationIT {
   private final int leakPort = FreePorts.next();
   private final ConnectWorker connect = new ConnectWorker();
   private final List<ChildProcess> children = new ArrayList<>();
+  private final List<Cgroup> cpuShares = new ArrayList<>();
   private final List<KafkaWire> leaked = new ArrayList<>();
   private final List<String> lines = new ArrayList<>();
   private final List<String> brokerFlags = new ArrayList<>();
@@ -58,12 +60,6 @@ class LeakingApplicationIT {
   private MemoryCgroup cgroup;
   private BrokerProcess broker;
   private long peakBytes;
-
-  /**
-   * Gives the leak one share of the processors, as its container would. With TLS, its reconnecting
-   * clients keep about 200 threads runnable, which would starve every other process of this test.
-   */
-  private Cgroup leakCpu;
 
   @AfterEach
   void stopAll() throws Exception {
@@ -79,21 +75,21 @@ class LeakingApplicationIT {
     if (cgroup != null) {
       cgroup.close();
     }
-    if (leakCpu != null) {
-      leakCpu.close();
+    for (Cgroup share : cpuShares) {
+      share.close();
     }
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void leakedConnections(boolean secure) throws Exception {
-    restartBesideLeak("connections", secure, "0:0:0:0:0:0:0:1");
+    restartBesideLeak("connections", secure, "0:0:0:0:0:0:0:1", "Address 0:0:0:0:0:0:0:1 has");
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void leakedGroups(boolean secure) throws Exception {
-    restartBesideLeak("groups", secure, "webshop-*");
+    restartBesideLeak("groups", secure, "webshop-*", "webshop-*");
   }
 
   /** The leak uses plain sockets, because it needs many addresses. It opens 50 a second. */
@@ -148,10 +144,10 @@ class LeakingApplicationIT {
     }
   }
 
-  private void restartBesideLeak(String bug, boolean secure, String holder) throws Exception {
-    Program python = Program.python("python/leaking_client.py", "confluent_kafka");
+  private void restartBesideLeak(String bug, boolean secure, String holder, String blame)
+      throws Exception {
+    Program leak = Program.python("python/leaking_client.py", "confluent_kafka");
     startBroker(secure);
-    Program leak = new Program(leakCpu.prefix()).with(python.command());
     run("topic", "create", "clicks", "--partitions=12");
     ChildProcess worker = startWorker();
     connect.createConnectors(
@@ -163,7 +159,9 @@ class LeakingApplicationIT {
     awaitRefusal(holder, 0);
     worker = startWorker();
     assertCopiesALine();
-    assertDoctorBlamesOnly(holder);
+    // The worker may need only spare slots, and start before any connection is abandoned.
+    await(() -> run("doctor").out().contains(blame));
+    assertDoctorBlamesOnly(blame);
     worker.stop();
 
     assertEquals(SIGTERM_EXIT, broker.terminate());
@@ -180,9 +178,12 @@ class LeakingApplicationIT {
   }
 
   private void startBroker(boolean secure) throws Exception {
+    List<String> prefix = new ArrayList<>();
     try {
       cgroup = new MemoryCgroup((long) MEMORY_MIB << 20);
-      leakCpu = new Cgroup("cpu");
+      prefix.addAll(newCpuShare());
+      // With cgroup v2, a process stays only in the last group that it joins.
+      prefix.addAll(cgroup.prefix());
     } catch (IOException e) {
       Assumptions.abort(e.getMessage());
     }
@@ -191,8 +192,7 @@ class LeakingApplicationIT {
       requireTlsAndLogins();
     }
     broker =
-        BrokerProcess.launchBy(
-            cgroup.prefix(), dir.resolve("data"), brokerFlags.toArray(String[]::new));
+        BrokerProcess.launchBy(prefix, dir.resolve("data"), brokerFlags.toArray(String[]::new));
     broker.awaitReadyLine();
     commandFlags.add("--admin=127.0.0.1:" + broker.httpPort());
   }
@@ -235,8 +235,20 @@ class LeakingApplicationIT {
   }
 
   private ChildProcess start(Program program) throws IOException {
-    children.add(new ChildProcess(program, List.of(), Files.createTempDirectory(dir, "process-")));
+    Program contained = new Program(newCpuShare()).with(program.command());
+    children.add(
+        new ChildProcess(contained, List.of(), Files.createTempDirectory(dir, "process-")));
     return children.getLast();
+  }
+
+  /**
+   * Returns a command prefix that gives a process its own share of the processors, as its container
+   * would. Otherwise the scheduler divides them by thread, and both a leak with TLS and the tests
+   * in other JVMs keep dozens of threads runnable.
+   */
+  private List<String> newCpuShare() throws IOException {
+    cpuShares.add(new Cgroup("cpu"));
+    return cpuShares.getLast().prefix();
   }
 
   private void assertCopiesALine() throws Exception {
@@ -265,8 +277,8 @@ class LeakingApplicationIT {
   }
 
   private Launcher.Result run(String... command) throws Exception {
-    return Launcher.run(
-        Stream.concat(Stream.of(command), commandFlags.stream()).toArray(String[]::new));
+    Program launcher = new Program(newCpuShare()).with(Launcher.path().toString());
+    return Launcher.runCommand(Map.of(), launcher.with(command).with(commandFlags).command());
   }
 
   /** Also samples the broker's memory. */
