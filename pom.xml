@@ -13,7 +13,7 @@
 
   <!-- The profiles "checks", "cluster" and "bench" add the modules that a single broker does not need. -->
   <modules>
-    <module>src/client</module>
+    <module>src/native-client</module>
     <module>src/broker-parent</module>
     <module>src/common</module>
     <module>src/engine</module>
@@ -22,7 +22,7 @@
     <module>src/schemas</module>
     <module>src/broker</module>
     <module>src/admin-api</module>
-    <module>src/bench</module>
+    <module>src/bench-command</module>
     <module>src/cli</module>
     <module>src/server</module>
     <module>src/dist</module>

@@ -65,7 +65,7 @@ final class EarlyResponses {
    */
   Optional<String> writtenCommit(GroupEvent event, Groups groups) {
     return switch (event) {
-      case GroupEvent.Kafka(var _, String group, KafkaCommit commit)
+      case GroupEvent.Request(var _, String group, KafkaCommit commit)
           when commit.generation() >= 0
               && groups.config(group).acknowledgesWrittenCommits()
               && commit.offsets().stream()
@@ -136,7 +136,7 @@ final class EarlyResponses {
     }
     String group =
         switch (request) {
-          case GroupEvent.Kafka fetch -> fetch.group();
+          case GroupEvent.Request fetch -> fetch.group();
           case GroupEvent.FetchOffsets fetch -> fetch.group();
           default -> null;
         };
@@ -180,7 +180,7 @@ final class EarlyResponses {
   boolean isIndependentHeartbeat(GroupEvent request) {
     String group =
         switch (request) {
-          case GroupEvent.Kafka(var _, String name, var body)
+          case GroupEvent.Request(var _, String name, var body)
               when body instanceof ClassicRequest.Heartbeat
                   || body instanceof ConsumerHeartbeat
                   || body instanceof ShareRequest.Heartbeat ->

@@ -35,7 +35,7 @@ public final class CommittedOffsets {
   /** Only the partitions that have pages. */
   private final Map<PartitionId, PagedCommit> paged = new TreeMap<>(CommittedOffsets::compare);
 
-  private int waitingRanges;
+  private int deferredRanges;
 
   public final FailedRecords failed;
 
@@ -67,10 +67,10 @@ public final class CommittedOffsets {
     growth += (commits.size() - sizeBefore) * Footprint.ofOffsetKey(group);
     bytes += growth;
     if (before != null) {
-      waitingRanges -= PagedCommit.countWaiting(before.deliveries());
+      deferredRanges -= PagedCommit.countDeferred(before.deliveries());
     }
     if (after != null) {
-      waitingRanges += PagedCommit.countWaiting(after.deliveries());
+      deferredRanges += PagedCommit.countDeferred(after.deliveries());
       lastCommitMs = Math.max(lastCommitMs, after.committedAtMs());
     }
     if (paged.containsKey(key.partition())) {
@@ -83,10 +83,10 @@ public final class CommittedOffsets {
     PartitionId partition = key.commit().partition();
     PagedCommit pages = pages(partition);
     long bytesBefore = pages.pageBytes();
-    int waitingBefore = pages.waitingCount();
+    int deferredBefore = pages.deferredCount();
     pages.apply(record);
     paged.compute(partition, (_, _) -> pages.hasPages() ? pages : null);
-    waitingRanges += pages.waitingCount() - waitingBefore;
+    deferredRanges += pages.deferredCount() - deferredBefore;
     long growth = pages.pageBytes() - bytesBefore;
     bytes += growth;
     return growth;
@@ -176,8 +176,8 @@ public final class CommittedOffsets {
   }
 
   /** The number of ranges in all partitions that wait for a retry or a dead letter. */
-  public int waitingRanges() {
-    return waitingRanges;
+  public int deferredRanges() {
+    return deferredRanges;
   }
 
   /** The partitions with a committed offset, in order. */

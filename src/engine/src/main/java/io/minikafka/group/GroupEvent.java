@@ -27,8 +27,8 @@ public sealed interface GroupEvent {
     }
   }
 
-  /** A request of a Kafka client. */
-  record Kafka(long ticket, String group, KafkaRequest request) implements GroupEvent {}
+  /** A request to one group, from a client or an operator. */
+  record Request(long ticket, String group, GroupRequest request) implements GroupEvent {}
 
   /** An event that a sub-package, such as a group protocol, defines and handles. */
   non-sealed interface ProtocolEvent extends GroupEvent {
@@ -189,7 +189,7 @@ public sealed interface GroupEvent {
   default Effect effect() {
     return switch (this) {
       case FetchOffsets _ -> Effect.READ;
-      case Kafka e -> e.request.effect();
+      case Request e -> e.request.effect();
       case ProtocolEvent e -> e.effect();
       case PrepareRepair _ -> Effect.WRITE;
       case DeleteOffsets e -> e.validateOnly ? Effect.MAY_WRITE : Effect.WRITE;

@@ -120,7 +120,7 @@ public final class Groups {
     }
     EventContext context = new EventContext(table, nowMs, wallMs, expiryMs);
     switch (event) {
-      case GroupEvent.Kafka(long ticket, String group, var request) ->
+      case GroupEvent.Request(long ticket, String group, var request) ->
           request.handle(context, ticket, group);
       case GroupEvent.ProtocolEvent own -> own.handle(context);
       case GroupEvent.ConnectionEvent change ->

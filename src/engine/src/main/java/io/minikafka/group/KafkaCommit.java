@@ -6,7 +6,7 @@ import java.util.List;
 
 /** Kafka's OffsetCommit. The generation is negative if the sender is not a member. */
 public record KafkaCommit(MemberIdentity sender, int generation, List<PartitionOffset> offsets)
-    implements KafkaRequest {
+    implements GroupRequest {
   public List<PartitionId> partitions() {
     return offsets.stream().map(PartitionOffset::partition).toList();
   }

@@ -4,7 +4,7 @@ import io.minikafka.PartitionId;
 import java.util.List;
 
 /** Kafka's OffsetDelete. */
-public record KafkaOffsetDelete(List<PartitionId> partitions) implements KafkaRequest {
+public record KafkaOffsetDelete(List<PartitionId> partitions) implements GroupRequest {
   @Override
   public void handle(EventContext context, long ticket, String group) {
     new KafkaCommits(context, ticket, group).deleteOffsets(partitions);

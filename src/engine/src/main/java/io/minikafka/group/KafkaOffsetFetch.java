@@ -6,7 +6,7 @@ import io.minikafka.group.result.GroupResult.FetchedOffset;
 import java.util.List;
 
 /** Kafka's OffsetFetch, which also returns negative offsets. No partitions means all. */
-public record KafkaOffsetFetch(List<PartitionId> partitions) implements KafkaRequest {
+public record KafkaOffsetFetch(List<PartitionId> partitions) implements GroupRequest {
   @Override
   public void handle(EventContext context, long ticket, String group) {
     CommittedOffsets offsets = context.table.offsets(group);

@@ -59,7 +59,7 @@ public final class PagedCommit {
   private final List<Page> pages = new ArrayList<>();
 
   private int rangeCount;
-  private int waitingCount;
+  private int deferredCount;
   private long writes;
 
   private static final class Page {
@@ -70,7 +70,7 @@ public final class PagedCommit {
     /** Higher in a page that was written later. */
     final long sequence;
 
-    final int waitingCount;
+    final int deferredCount;
     final boolean awaitsDeadLetters;
     long wakeAtMs = AWAKE;
 
@@ -79,9 +79,9 @@ public final class PagedCommit {
       this.ranges = ranges;
       this.first = number == COMMIT_PAGE ? 0 : ranges.getFirst().first();
       this.sequence = sequence;
-      this.waitingCount = countWaiting(ranges);
+      this.deferredCount = countDeferred(ranges);
       this.awaitsDeadLetters =
-          waitingCount > 0 && ranges.stream().anyMatch(DeliveredRange::awaitsDeadLetter);
+          deferredCount > 0 && ranges.stream().anyMatch(DeliveredRange::awaitsDeadLetter);
     }
   }
 
@@ -111,7 +111,7 @@ public final class PagedCommit {
       if (pages.get(i).number == number) {
         Page old = pages.remove(i);
         rangeCount -= old.ranges.size();
-        waitingCount -= old.waitingCount;
+        deferredCount -= old.deferredCount;
         if (i > 0 && (ranges.isEmpty() || ranges.getFirst().first() != old.first)) {
           // The previous page may now cover offsets that are available.
           pages.get(i - 1).wakeAtMs = AWAKE;
@@ -127,7 +127,7 @@ public final class PagedCommit {
   private void add(Page page) {
     pages.add(page.number == COMMIT_PAGE ? 0 : indexOf(page.first) + 1, page);
     rangeCount += page.ranges.size();
-    waitingCount += page.waitingCount;
+    deferredCount += page.deferredCount;
   }
 
   /** The index of the page that covers the offset. */
@@ -144,10 +144,10 @@ public final class PagedCommit {
     return low;
   }
 
-  static int countWaiting(List<DeliveredRange> ranges) {
+  static int countDeferred(List<DeliveredRange> ranges) {
     int count = 0;
     for (DeliveredRange range : ranges) {
-      count += range.isWaiting() ? 1 : 0;
+      count += range.isDeferred() ? 1 : 0;
     }
     return count;
   }
@@ -157,8 +157,8 @@ public final class PagedCommit {
   }
 
   /** The number of ranges that wait for a retry or a dead letter. */
-  public int waitingCount() {
-    return waitingCount;
+  public int deferredCount() {
+    return deferredCount;
   }
 
   public boolean isEmpty() {

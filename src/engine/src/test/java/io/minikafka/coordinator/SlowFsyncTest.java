@@ -168,7 +168,7 @@ class SlowFsyncTest {
     var outside =
         new KafkaCommit(
             new MemberIdentity("", ""), -1, List.of(new PartitionOffset(FIRST, 3, -1, "")));
-    assertWaits(rig.ask(1, ticket -> new GroupEvent.Kafka(ticket, "empty", outside)));
+    assertWaits(rig.ask(1, ticket -> new GroupEvent.Request(ticket, "empty", outside)));
   }
 
   @Test
@@ -254,7 +254,7 @@ class SlowFsyncTest {
             null,
             memberEpoch == 0 ? Set.of() : null,
             _ -> true);
-    return rig.ask(1, ticket -> new GroupEvent.Kafka(ticket, "g", beat));
+    return rig.ask(1, ticket -> new GroupEvent.Request(ticket, "g", beat));
   }
 
   private Reply commit(long offset) {
@@ -265,7 +265,7 @@ class SlowFsyncTest {
     var commit =
         new KafkaCommit(
             MEMBER, epoch, List.of(new PartitionOffset(partition, offset, -1, metadata)));
-    return rig.ask(1, ticket -> new GroupEvent.Kafka(ticket, "g", commit));
+    return rig.ask(1, ticket -> new GroupEvent.Request(ticket, "g", commit));
   }
 
   private static void assertAcknowledged(Reply commit) {

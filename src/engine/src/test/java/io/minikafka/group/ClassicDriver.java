@@ -120,8 +120,8 @@ final class ClassicDriver {
     }
   }
 
-  private CompletableFuture<Object> send(KafkaRequest request) {
-    return ask(ticket -> new GroupEvent.Kafka(ticket, "g", request));
+  private CompletableFuture<Object> send(GroupRequest request) {
+    return ask(ticket -> new GroupEvent.Request(ticket, "g", request));
   }
 
   Object joinNative() {

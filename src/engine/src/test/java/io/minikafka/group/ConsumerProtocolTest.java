@@ -254,7 +254,7 @@ class ConsumerProtocolTest {
       var sender = new ConsumerMember.Client(id, instance, "", "c", "h", SESSION_MS, rebalanceMs);
       var request =
           new ConsumerHeartbeat(sender, sentEpoch, null, regex, assignor, reported(), _ -> true);
-      var result = driver.ask(ticket -> new GroupEvent.Kafka(ticket, "g", request)).resultNow();
+      var result = driver.ask(ticket -> new GroupEvent.Request(ticket, "g", request)).resultNow();
       return (ConsumerResponse) result;
     }
 

@@ -146,7 +146,7 @@ class GroupCapacityTest {
       groups.opened(driver.topics, Optional.empty(), 0, 0);
       for (String family : List.of("webshop-", "billing-")) {
         for (int i = 0; i < 20; i++) {
-          groups.on(new GroupEvent.Kafka(1, family + i, kafkaCommit(1, "")), 0, 0);
+          groups.on(new GroupEvent.Request(1, family + i, kafkaCommit(1, "")), 0, 0);
         }
         assertEquals(family.equals("webshop-") ? 10 : 10 + reserve, groups.list().size());
       }
@@ -338,7 +338,7 @@ class GroupCapacityTest {
 
   private Object commit(String group, int partitions, String metadata) {
     var commit = kafkaCommit(partitions, metadata);
-    return driver.ask(ticket -> new GroupEvent.Kafka(ticket, group, commit)).resultNow();
+    return driver.ask(ticket -> new GroupEvent.Request(ticket, group, commit)).resultNow();
   }
 
   private static KafkaCommit kafkaCommit(int partitions, String metadata) {
@@ -368,7 +368,7 @@ class GroupCapacityTest {
             new ShareRequest.Heartbeat("m", 0, null, "c", "h", List.of("t")),
             new ShareRequest.Fetch(new Worker("m", 1), Map.of(), demand, false),
             new ShareRequest.Heartbeat("m", -1, null, "c", "h", null))) {
-      driver.ask(ticket -> new GroupEvent.Kafka(ticket, "g", request)).resultNow();
+      driver.ask(ticket -> new GroupEvent.Request(ticket, "g", request)).resultNow();
     }
     // A share group starts all partitions of a topic at once.
     assertEquals(PARTITIONS, driver.groups.positions("g").orElseThrow().commits().size());
@@ -393,7 +393,7 @@ class GroupCapacityTest {
       case SHARE -> {
         var result =
             driver.ask(ticket ->
-                new GroupEvent.Kafka(
+                new GroupEvent.Request(
                     ticket,
                     "g",
                     new ShareRequest.Heartbeat("m" + ticket, 0, null, "c", "h", List.of("t"))));
@@ -401,7 +401,7 @@ class GroupCapacityTest {
       }
       case CONSUMER -> {
         var result =
-            driver.ask(ticket -> new GroupEvent.Kafka(ticket, "g", first(ticket, instance)));
+            driver.ask(ticket -> new GroupEvent.Request(ticket, "g", first(ticket, instance)));
         assertInstanceOf(ConsumerResponse.Accepted.class, (ConsumerResponse) result.resultNow());
       }
     }

@@ -101,6 +101,6 @@ class GroupConfigTest {
     var sender = new ConsumerMember.Client("m", "", "", "c", "h", 0, 1_000);
     var request = new ConsumerHeartbeat(sender, epoch, List.of("t"), null, null, null, _ -> true);
     return (ConsumerResponse.Accepted)
-        driver.ask(ticket -> new GroupEvent.Kafka(ticket, "g", request)).resultNow();
+        driver.ask(ticket -> new GroupEvent.Request(ticket, "g", request)).resultNow();
   }
 }

@@ -259,8 +259,8 @@ final class MixedMember {
     return assignments;
   }
 
-  private CompletableFuture<Object> send(KafkaRequest request) {
-    return driver.ask(ticket -> new GroupEvent.Kafka(ticket, "g", request));
+  private CompletableFuture<Object> send(GroupRequest request) {
+    return driver.ask(ticket -> new GroupEvent.Request(ticket, "g", request));
   }
 
   private MemberIdentity identity() {

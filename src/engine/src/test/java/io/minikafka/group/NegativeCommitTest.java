@@ -113,11 +113,11 @@ class NegativeCommitTest {
   private void commit(long offset) {
     var offsets = List.of(new PartitionOffset(PARTITION, offset, -1, ""));
     var commit = new KafkaCommit(new MemberIdentity("", ""), -1, offsets);
-    ask(ticket -> new GroupEvent.Kafka(ticket, "g", commit));
+    ask(ticket -> new GroupEvent.Request(ticket, "g", commit));
   }
 
   private List<Long> stored() {
-    return fetch(ticket -> new GroupEvent.Kafka(ticket, "g", new KafkaOffsetFetch(List.of())))
+    return fetch(ticket -> new GroupEvent.Request(ticket, "g", new KafkaOffsetFetch(List.of())))
         .stream()
         .map(one -> one.commit().orElseThrow().offset())
         .toList();

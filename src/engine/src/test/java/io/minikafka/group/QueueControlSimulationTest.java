@@ -19,13 +19,13 @@ import io.minikafka.group.share.Acknowledgement;
 import io.minikafka.group.share.Acknowledgement.Action;
 import io.minikafka.group.share.JobCounts;
 import io.minikafka.group.share.JobLog;
-import io.minikafka.group.share.JobStatus;
-import io.minikafka.group.share.JobStatus.State;
 import io.minikafka.group.share.LogBounds;
 import io.minikafka.group.share.OffsetRange;
 import io.minikafka.group.share.Pause;
 import io.minikafka.group.share.Purge;
 import io.minikafka.group.share.QueueView;
+import io.minikafka.group.share.QueuedJobStatus;
+import io.minikafka.group.share.QueuedJobStatus.State;
 import io.minikafka.group.share.Queues;
 import io.minikafka.group.share.SendState;
 import io.minikafka.group.share.ShareRequest;
@@ -181,9 +181,9 @@ class QueueControlSimulationTest {
     }
 
     /** The failed records, and not the ranges, know that a finished job has failed. */
-    JobStatus status(long nowMs) {
+    QueuedJobStatus status(long nowMs) {
       boolean hasTimes = state == State.RUNNING || state == State.RETRYING;
-      return new JobStatus(
+      return new QueuedJobStatus(
           partition,
           offset,
           isUnfinished() ? state : State.FINISHED,
@@ -225,7 +225,7 @@ class QueueControlSimulationTest {
       driver.configure(GroupConfigKey.SHARE_SESSION_TIMEOUT_MS, 1_800_000);
       driver.losesRecordsOf =
           event ->
-              event instanceof GroupEvent.Kafka(var _, var _, var request)
+              event instanceof GroupEvent.Request(var _, var _, var request)
                   && ((fault == Fault.PAUSE_IS_NOT_STORED && request instanceof Pause)
                       || (fault == Fault.REDRIVE_IS_NOT_STORED
                           && request instanceof ShareRequest.RedriveFailed));
@@ -312,11 +312,11 @@ class QueueControlSimulationTest {
               id -> Optional.of(new LogBounds(0, jobs(id).size(), jobs(id).size())),
               SendState.SENT);
       var fetch = new ShareRequest.Fetch(worker, Map.of(), demand, false);
-      KafkaRequest request = isHttp ? new ShareRequest.JoinAndFetch("t", fetch) : fetch;
+      GroupRequest request = isHttp ? new ShareRequest.JoinAndFetch("t", fetch) : fetch;
       waitingRequests++;
       var _ =
           driver.ask(
-              ticket -> new GroupEvent.Kafka(ticket, "g", request),
+              ticket -> new GroupEvent.Request(ticket, "g", request),
               result -> onFetched(worker, result));
     }
 
@@ -411,7 +411,7 @@ class QueueControlSimulationTest {
       }
     }
 
-    <T> T ask(Class<T> response, KafkaRequest request) {
+    <T> T ask(Class<T> response, GroupRequest request) {
       return assertInstanceOf(response, driver.send(request).resultNow());
     }
 
@@ -544,7 +544,7 @@ class QueueControlSimulationTest {
     void compareLists() {
       QueueView view = view();
       for (State state : List.of(State.WAITING, State.RUNNING, State.RETRYING)) {
-        List<JobStatus> listed = new ArrayList<>();
+        List<QueuedJobStatus> listed = new ArrayList<>();
         for (var cursor = Optional.of(QueueView.Cursor.FIRST); cursor.isPresent(); ) {
           QueueView.Page page = view.jobs(state, _ -> true, cursor.get(), 1 + random.nextInt(50));
           listed.addAll(page.jobs());

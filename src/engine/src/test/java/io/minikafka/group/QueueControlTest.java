@@ -241,7 +241,7 @@ class QueueControlTest {
       var _ =
           driver.ask(
               ticket ->
-                  new GroupEvent.Kafka(
+                  new GroupEvent.Request(
                       ticket, "g", new ShareRequest.Fetch(worker, Map.of(), demand, false)),
               result -> served.add(ShareDriver.acquired(result).isEmpty() ? 1 : 0));
     }
@@ -294,7 +294,7 @@ class QueueControlTest {
     return assertInstanceOf(ShareResponse.Adjusted.class, result.resultNow()).acquired();
   }
 
-  private GroupResult.Refused refusal(KafkaRequest request) {
+  private GroupResult.Refused refusal(GroupRequest request) {
     return assertInstanceOf(GroupResult.Refused.class, driver.send(request).resultNow());
   }
 

@@ -152,8 +152,8 @@ final class ShareDriver {
     }
   }
 
-  CompletableFuture<GroupResult> send(KafkaRequest request) {
-    return ask(ticket -> new GroupEvent.Kafka(ticket, "g", request));
+  CompletableFuture<GroupResult> send(GroupRequest request) {
+    return ask(ticket -> new GroupEvent.Request(ticket, "g", request));
   }
 
   GroupResult heartbeat(String member, int epoch) {
@@ -203,7 +203,7 @@ final class ShareDriver {
   ShareResponse.Outcome take(String group, UUID token) {
     var fetch = request(Worker.withToken("http:ann:t", token), 1, 0, List.of());
     var join = new ShareRequest.JoinAndFetch("t", fetch);
-    GroupResult result = ask(ticket -> new GroupEvent.Kafka(ticket, group, join)).resultNow();
+    GroupResult result = ask(ticket -> new GroupEvent.Request(ticket, group, join)).resultNow();
     return assertInstanceOf(ShareResponse.Fetched.class, result).outcome();
   }
 

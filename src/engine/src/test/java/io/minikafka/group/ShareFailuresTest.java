@@ -148,7 +148,7 @@ class ShareFailuresTest {
 
   private static boolean storesWaitingRecords(GroupRecord record) {
     return record instanceof GroupRecord.Commit commit
-        && commit.value().count(DeliveredRange::isWaiting) > 0;
+        && commit.value().count(DeliveredRange::isDeferred) > 0;
   }
 
   @Test

@@ -86,7 +86,7 @@ class ShareSimulationTest {
 
   private static Predicate<GroupEvent> fetches(boolean acknowledging) {
     return event ->
-        event instanceof GroupEvent.Kafka kafka
+        event instanceof GroupEvent.Request kafka
             && kafka.request() instanceof ShareRequest.Fetch fetch
             && fetch.acknowledgements().isEmpty() != acknowledging;
   }
@@ -275,7 +275,7 @@ class ShareSimulationTest {
       var request = driver.request(worker, maxRecords, random.nextInt(2) * 300, acks);
       var _ =
           driver.ask(
-              ticket -> new GroupEvent.Kafka(ticket, "g", request),
+              ticket -> new GroupEvent.Request(ticket, "g", request),
               result -> {
                 parked.remove(worker);
                 assertEquals(Map.of(), ((ShareResponse.Fetched) result).rejected(), "lock lost");

@@ -106,8 +106,8 @@ final class StartDriver {
     return tell(event).answers().getFirst().result();
   }
 
-  GroupResult send(String group, KafkaRequest request) {
-    return ask(new GroupEvent.Kafka(1, group, request));
+  GroupResult send(String group, GroupRequest request) {
+    return ask(new GroupEvent.Request(1, group, request));
   }
 
   PartitionId partition(int number) {

@@ -179,7 +179,7 @@ class TransactionsTest {
   void laterPlainCommitReplacesThePendingOffset() {
     assertTrue(
         driver
-            .ask(ticket -> new GroupEvent.Kafka(ticket, "g", TransactionDriver.commit(9)))
+            .ask(ticket -> new GroupEvent.Request(ticket, "g", TransactionDriver.commit(9)))
             .isDone());
     end(producer, true);
     assertEquals("9", driver.offset());

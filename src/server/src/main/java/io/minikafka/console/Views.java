@@ -1,8 +1,8 @@
 package io.minikafka.console;
 
 import io.minikafka.console.http.Routes;
-import io.minikafka.console.jobs.JobRoutes;
 import io.minikafka.console.records.RecordRoutes;
+import io.minikafka.console.schedule.ScheduledJobRoutes;
 import io.minikafka.console.schemas.SchemaActions;
 import io.minikafka.console.schemas.SchemaViews;
 import io.minikafka.console.security.AclForms;
@@ -39,7 +39,7 @@ final class Views {
     var routes = new Routes();
     return switch (section) {
       case "" -> routes.get("", OverviewView::show);
-      case "topics" -> JobRoutes.addTo(RecordRoutes.addTo(topics(routes)));
+      case "topics" -> ScheduledJobRoutes.addTo(RecordRoutes.addTo(topics(routes)));
       case "schemas" ->
           routes
               .get("schemas", SchemaViews::list)

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.broker.schedule.ScheduleStatus;
 import io.minikafka.broker.schedule.admin.JobSelection;
-import io.minikafka.broker.schedule.admin.JobStatus;
+import io.minikafka.broker.schedule.admin.ScheduledJobStatus;
 import io.minikafka.broker.topics.TopicHistory.Outcome;
 import io.minikafka.broker.topics.TopicHistory.Request;
 import io.minikafka.bucket.MemoryBucket;
@@ -52,7 +52,8 @@ class ScheduleRestoreTest extends UndoRig {
     var job = new JobSelection.Keys(List.of(UTF_8.encode("delivered")));
     var described = broker.controls().schedules().describeJobs(Caller.BROKER, "t", job);
     assertEquals(
-        JobStatus.State.DELIVERED, RefusedException.orThrow(described.get()).getFirst().state());
+        ScheduledJobStatus.State.DELIVERED,
+        RefusedException.orThrow(described.get()).getFirst().state());
     delete("t");
   }
 

@@ -57,7 +57,7 @@ class ProgramsTest {
             "-cp",
             program.contains("import org.apache.kafka.")
                 ? PagePrograms.jarOf(KafkaProducer.class).toString()
-                : "src/client/target/classes",
+                : "src/native-client/target/classes",
             "-d",
             dir.toString(),
             source.toString());

@@ -45,7 +45,7 @@ public final class DeadLetterQueues {
   private final Executor executor;
   private final InstantSource wallClock;
   private final GroupState.Source states;
-  private final ArchiveReader archive;
+  private final FailedArchiveReader archive;
   private final DeadLetterWriter writer;
   private final DroppedRecords dropped = new DroppedRecords();
 
@@ -86,7 +86,7 @@ public final class DeadLetterQueues {
     this.executor = executor;
     this.wallClock = wallClock;
     this.states = new GroupState.Source(coordinator, locator, executor);
-    this.archive = new ArchiveReader(locator);
+    this.archive = new FailedArchiveReader(locator);
     this.writer = new DeadLetterWriter(states, destinations, wallClock);
   }
 

@@ -265,14 +265,14 @@ final class DeadLetterWriter {
     }
     written.addAndGet(durable.size());
     var request = new ShareRequest.DeadLettersWritten(failures.partition(), durable);
-    unconfirmed = ticket -> new GroupEvent.Kafka(ticket, failures.group(), request);
+    unconfirmed = ticket -> new GroupEvent.Request(ticket, failures.group(), request);
     wake();
     return states
         .with(
             failures.group(),
             state -> {
               var add = indexer.search(failures.group(), state, to, Optional.of(request)).request();
-              unconfirmed = ticket -> new GroupEvent.Kafka(ticket, failures.group(), add);
+              unconfirmed = ticket -> new GroupEvent.Request(ticket, failures.group(), add);
               return CompletableFuture.completedFuture(Result.done(true));
             })
         .thenCompose(_ -> confirm());

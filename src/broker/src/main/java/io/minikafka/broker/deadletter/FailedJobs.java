@@ -11,9 +11,9 @@ import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.record.FailedRange;
 import io.minikafka.group.share.FailureRequest;
-import io.minikafka.group.share.JobStatus;
 import io.minikafka.group.share.PartitionFailures;
 import io.minikafka.group.share.PartitionFailures.Archived;
+import io.minikafka.group.share.QueuedJobStatus;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.acl.Access;
@@ -50,7 +50,7 @@ public final class FailedJobs {
    * @param status its position is that of the original record, whose topic may be gone
    * @param redrive sends back only this job; empty while its dead letter is not written yet
    */
-  public record Job(String topic, JobStatus status, Optional<LetterRange> redrive) {
+  public record Job(String topic, QueuedJobStatus status, Optional<LetterRange> redrive) {
     Position position() {
       return new Position(status.partition(), status.offset());
     }
@@ -107,10 +107,10 @@ public final class FailedJobs {
       boolean awaits = range.atMs() == AWAITING_MS;
       return new Job(
           topic,
-          new JobStatus(
+          new QueuedJobStatus(
               partition,
               original,
-              JobStatus.State.FAILED,
+              QueuedJobStatus.State.FAILED,
               range.attempts(),
               awaits ? 0 : range.atMs(),
               0,
@@ -125,12 +125,12 @@ public final class FailedJobs {
   }
 
   private final GroupState.Source states;
-  private final ArchiveReader archive;
+  private final FailedArchiveReader archive;
   private final DeadLetterWriter writer;
 
   FailedJobs(GroupState.Source states, DeadLetterWriter writer) {
     this.states = states;
-    this.archive = new ArchiveReader(states.locator());
+    this.archive = new FailedArchiveReader(states.locator());
     this.writer = writer;
   }
 

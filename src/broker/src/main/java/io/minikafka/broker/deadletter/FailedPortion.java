@@ -9,7 +9,7 @@ import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.group.FailedArchive.Summary;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.KafkaRequest;
+import io.minikafka.group.GroupRequest;
 import io.minikafka.group.record.FailedRange;
 import io.minikafka.group.record.GroupRecord.FailedPage;
 import io.minikafka.group.result.GroupResult;
@@ -55,7 +55,7 @@ record FailedPortion(
 
   /** Makes the request of one step from its offsets and their archived pages. */
   interface Removal
-      extends BiFunction<Map<PartitionId, List<OffsetRange>>, List<FailedPage>, KafkaRequest> {}
+      extends BiFunction<Map<PartitionId, List<OffsetRange>>, List<FailedPage>, GroupRequest> {}
 
   /**
    * Blocks.
@@ -63,7 +63,7 @@ record FailedPortion(
    * @param wanted empty for all
    */
   static Result<FailedPortion> read(
-      ArchiveReader archive, List<FailedPartition> failed, List<LetterRange> wanted) {
+      FailedArchiveReader archive, List<FailedPartition> failed, List<LetterRange> wanted) {
     record Slice(FailedPartition of, LetterRange range) {}
     List<Slice> slices = new ArrayList<>();
     List<LetterRange> remaining = new ArrayList<>();
@@ -101,7 +101,7 @@ record FailedPortion(
             .toList()) {
       int ranges = chosen.stream().mapToInt(one -> one.summary().ranges()).sum();
       long first = Math.max(range.from(), page.summary().first());
-      if (ranges >= ArchiveReader.MAX_RANGES && !(isFirst && first == range.from())) {
+      if (ranges >= FailedArchiveReader.MAX_RANGES && !(isFirst && first == range.from())) {
         return first;
       }
       chosen.add(page);
@@ -144,9 +144,9 @@ record FailedPortion(
       steps =
           steps.thenCompose(before ->
               before.compose(_ -> {
-                KafkaRequest request = removal.apply(offsets, takePages(offsets));
+                GroupRequest request = removal.apply(offsets, takePages(offsets));
                 return coordinator
-                    .ask(ticket -> new GroupEvent.Kafka(ticket, group, request))
+                    .ask(ticket -> new GroupEvent.Request(ticket, group, request))
                     .thenApply(result ->
                         result.map(answer -> {
                           done.addAll(step);

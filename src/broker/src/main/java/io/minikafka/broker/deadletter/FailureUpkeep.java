@@ -83,12 +83,12 @@ record FailureUpkeep(GroupState.Source states, DeadLetterWriter writer, LetterIn
     int ranges = 0;
     for (FailedPartition partition : state.failed()) {
       List<Archived> pages = toMerge(partition.failures().archived());
-      if (!pages.isEmpty() && ranges < ArchiveReader.MAX_RANGES) {
+      if (!pages.isEmpty() && ranges < FailedArchiveReader.MAX_RANGES) {
         merges.add(pages);
         ranges += pages.stream().mapToInt(page -> page.summary().ranges()).sum();
       }
     }
-    return new ArchiveReader(states.locator())
+    return new FailedArchiveReader(states.locator())
         .read(merges.stream().flatMap(List::stream).toList())
         .compose(read -> send(group, merges.stream().map(pages -> request(pages, read)).toList()));
   }
@@ -127,7 +127,7 @@ record FailureUpkeep(GroupState.Source states, DeadLetterWriter writer, LetterIn
   private CompletableFuture<Result<GroupResult>> send(String group, List<FailureRequest> requests) {
     var last = completedFuture(Result.<GroupResult>done(new GroupResult.Done()));
     for (FailureRequest request : requests) {
-      last = states.coordinator().ask(ticket -> new GroupEvent.Kafka(ticket, group, request));
+      last = states.coordinator().ask(ticket -> new GroupEvent.Request(ticket, group, request));
     }
     return last;
   }

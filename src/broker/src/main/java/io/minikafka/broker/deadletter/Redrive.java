@@ -129,6 +129,6 @@ record Redrive(
       Map<PartitionId, List<OffsetRange>> records,
       List<FailedPage> archived) {
     var request = new ShareRequest.Redrive(letters.partition().id(), done, records, archived);
-    return coordinator.ask(ticket -> new GroupEvent.Kafka(ticket, group, request));
+    return coordinator.ask(ticket -> new GroupEvent.Request(ticket, group, request));
   }
 }

@@ -21,7 +21,7 @@ record Settlements(DataSessions sessions, String group, List<Settlement> all) {
     return sessions
         .data()
         .coordinator()
-        .ask(ticket -> new GroupEvent.Kafka(ticket, group, toEvent(Optional.empty())))
+        .ask(ticket -> new GroupEvent.Request(ticket, group, toEvent(Optional.empty())))
         .thenApply(result -> result.flatMap(settled -> onSettled((Settled) settled)));
   }
 

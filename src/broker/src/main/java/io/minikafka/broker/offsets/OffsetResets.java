@@ -394,7 +394,7 @@ public final class OffsetResets {
         validateOnly,
         change ->
             coordinator
-                .ask(ticket -> new GroupEvent.Kafka(ticket, group, request))
+                .ask(ticket -> new GroupEvent.Request(ticket, group, request))
                 .thenApply(reply ->
                     reply.map(done -> {
                       var started = (StartQueue.Started) done;

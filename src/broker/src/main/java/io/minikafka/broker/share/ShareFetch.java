@@ -474,7 +474,7 @@ public final class ShareFetch {
 
   private void ask(ShareRequest event, Consumer<GroupResult> then, Consumer<Refusal> failed) {
     connection.<GroupResult>ask(
-        ticket -> new GroupEvent.Kafka(ticket, session.group, event),
+        ticket -> new GroupEvent.Request(ticket, session.group, event),
         onConnection(then, failed),
         Reply::answer);
   }

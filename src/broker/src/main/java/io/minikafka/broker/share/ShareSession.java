@@ -140,6 +140,6 @@ public final class ShareSession {
     connection
         .data()
         .coordinator()
-        .ask(0, ticket -> new GroupEvent.Kafka(ticket, group, request), _ -> {});
+        .ask(0, ticket -> new GroupEvent.Request(ticket, group, request), _ -> {});
   }
 }

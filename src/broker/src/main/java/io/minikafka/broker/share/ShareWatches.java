@@ -90,7 +90,7 @@ final class ShareWatches {
       partitions.forEach(appended::remove);
       coordinator.ask(
           0,
-          ticket -> new GroupEvent.Kafka(ticket, group, new ShareRequest.Appended(partitions)),
+          ticket -> new GroupEvent.Request(ticket, group, new ShareRequest.Appended(partitions)),
           _ -> {
             if (signals.addAndGet(-covered) > 0) {
               send();

@@ -21,7 +21,7 @@ import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.GroupTopics;
 import io.minikafka.coordinator.TestCoordinators;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.KafkaRequest;
+import io.minikafka.group.GroupRequest;
 import io.minikafka.group.admin.AdminEvent;
 import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.result.GroupDescription;
@@ -217,8 +217,8 @@ final class JobsRig implements AutoCloseable {
     return data.coordinator().ask(event).resultNow();
   }
 
-  Result<GroupResult> askGroup(KafkaRequest request) {
-    return ask(ticket -> new GroupEvent.Kafka(ticket, "g", request));
+  Result<GroupResult> askGroup(GroupRequest request) {
+    return ask(ticket -> new GroupEvent.Request(ticket, "g", request));
   }
 
   void configure(GroupConfigKey key, Object value) {

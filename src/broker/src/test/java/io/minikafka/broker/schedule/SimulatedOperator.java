@@ -12,10 +12,10 @@ import io.minikafka.broker.records.search.Display;
 import io.minikafka.broker.records.search.RecordPreview;
 import io.minikafka.broker.records.search.Search;
 import io.minikafka.broker.schedule.JobTable.Row;
-import io.minikafka.broker.schedule.admin.JobPage;
-import io.minikafka.broker.schedule.admin.JobQuery;
 import io.minikafka.broker.schedule.admin.JobSelection;
-import io.minikafka.broker.schedule.admin.JobStatus;
+import io.minikafka.broker.schedule.admin.ScheduledJobPage;
+import io.minikafka.broker.schedule.admin.ScheduledJobQuery;
+import io.minikafka.broker.schedule.admin.ScheduledJobStatus;
 import io.minikafka.caller.Caller;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
@@ -93,13 +93,15 @@ final class SimulatedOperator {
   }
 
   /** After another refusal than that of the memory limit, the outcome is unknown. */
-  private void onChanged(List<Listed> jobs, boolean cancels, Result<List<JobStatus>> result) {
+  private void onChanged(
+      List<Listed> jobs, boolean cancels, Result<List<ScheduledJobStatus>> result) {
     if (result instanceof Result.Refused<?>(var why) && why.error() == BrokerError.LIMIT_REACHED) {
       jobs.forEach(job -> table.onChanged(job.row, cancels, false));
-    } else if (result instanceof Result.Done<List<JobStatus>>(var before)
+    } else if (result instanceof Result.Done<List<ScheduledJobStatus>>(var before)
         && observe.getAsBoolean()) {
       for (int i = 0; i < jobs.size(); i++) {
-        table.onChanged(jobs.get(i).row, cancels, before.get(i).state() == JobStatus.State.WAITING);
+        table.onChanged(
+            jobs.get(i).row, cancels, before.get(i).state() == ScheduledJobStatus.State.WAITING);
       }
     }
   }
@@ -140,13 +142,13 @@ final class SimulatedOperator {
     for (int i = 0; i < 6; i++) {
       String key = "k" + i;
       var selection = new JobSelection.Keys(List.of(UTF_8.encode(key)));
-      JobStatus status =
+      ScheduledJobStatus status =
           done(broker.await(broker.admin.describeJobs(Caller.BROKER, SCHEDULE, selection)))
               .getFirst();
       assertEquals(
           all.stream().filter(job -> job.row.key.equals(key)).map(Listed::position).findAny(),
-          status.job().filter(_ -> status.state() == JobStatus.State.WAITING));
-      if (status.state() == JobStatus.State.DELIVERED) {
+          status.job().filter(_ -> status.state() == ScheduledJobStatus.State.WAITING));
+      if (status.state() == ScheduledJobStatus.State.DELIVERED) {
         table.checkHasDelivery(key);
       }
     }
@@ -179,17 +181,18 @@ final class SimulatedOperator {
             new Search.Limits(limit, Long.MAX_VALUE, Long.MAX_VALUE, 100),
             new Display(DisplayFormat.AUTO, DisplayFormat.AUTO, false),
             List.of());
-    var query = new JobQuery(search, Optional.empty(), Long.MAX_VALUE);
+    var query = new ScheduledJobQuery(search, Optional.empty(), Long.MAX_VALUE);
     return broker.admin.listJobs(Caller.BROKER, query, TopicPrecondition.NONE)
-            instanceof Result.Done<Feed<JobPage>>(var feed)
+            instanceof Result.Done<Feed<ScheduledJobPage>>(var feed)
         ? read(feed, new ArrayList<>()).whenComplete((_, _) -> feed.close())
         : completedFuture(Optional.empty());
   }
 
-  private CompletableFuture<Optional<List<Listed>>> read(Feed<JobPage> feed, List<Listed> jobs) {
+  private CompletableFuture<Optional<List<Listed>>> read(
+      Feed<ScheduledJobPage> feed, List<Listed> jobs) {
     return feed.next()
         .thenCompose(result -> {
-          if (!(result instanceof Result.Done<Optional<JobPage>>(var page))) {
+          if (!(result instanceof Result.Done<Optional<ScheduledJobPage>>(var page))) {
             return completedFuture(Optional.empty());
           }
           page.ifPresent(it -> it.jobs().forEach(job -> jobs.add(listed(job, it))));
@@ -197,7 +200,7 @@ final class SimulatedOperator {
         });
   }
 
-  private Listed listed(RecordPreview job, JobPage page) {
+  private Listed listed(RecordPreview job, ScheduledJobPage page) {
     String id = new String(job.value().orElseThrow().stored().bytes().toArray(), UTF_8);
     return new Listed(
         table.row(Integer.parseInt(id)),

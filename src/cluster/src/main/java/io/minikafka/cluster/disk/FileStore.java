@@ -39,7 +39,7 @@ public final class FileStore {
   private final long headroomBytes;
   private final Lifecycle lifecycle;
   private final LostBytes lost = new LostBytes();
-  private final ArchiveReader archives;
+  private final ArchiveLedgerReader archives;
   private final FileTree tree = new FileTree(this::newCacheFile);
   private final AtomicLong cacheFiles = new AtomicLong();
 
@@ -66,7 +66,7 @@ public final class FileStore {
     this.maxEvictableFiles = maxEvictableFiles;
     this.headroomBytes = Math.min(local.totalBytes(directory) / 4, MAX_HEADROOM_BYTES);
     this.lifecycle = lifecycle;
-    this.archives = new ArchiveReader(ledgers, lost, readMemoryBytes);
+    this.archives = new ArchiveLedgerReader(ledgers, lost, readMemoryBytes);
   }
 
   Disk localDisk() {

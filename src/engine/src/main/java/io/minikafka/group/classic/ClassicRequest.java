@@ -3,7 +3,7 @@ package io.minikafka.group.classic;
 import io.minikafka.codec.Bytes;
 import io.minikafka.group.EventContext;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.KafkaRequest;
+import io.minikafka.group.GroupRequest;
 import io.minikafka.group.MemberIdentity;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /** A membership request of the classic protocol. Immutable. */
-public sealed interface ClassicRequest extends KafkaRequest {
+public sealed interface ClassicRequest extends GroupRequest {
   @Override
   default void handle(EventContext context, long ticket, String group) {
     new ClassicRules(context, ticket, group).on(this);

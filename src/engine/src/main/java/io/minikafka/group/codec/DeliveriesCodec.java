@@ -72,7 +72,7 @@ final class DeliveriesCodec {
     List<Claimed> claims = new ArrayList<>();
     for (int i = 0; i < ranges.size(); i++) {
       DeliveredRange range = ranges.get(i);
-      if (range.isWaiting() || range.isPurged()) {
+      if (range.isDeferred() || range.isPurged()) {
         waits.add(new Wait(i, FAILURES.indexOf(range.failure()), range.releasedAtMs()));
       }
       if (range.claim() instanceof Claim(UUID token, long sinceMs)) {

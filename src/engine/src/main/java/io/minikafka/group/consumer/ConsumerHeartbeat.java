@@ -3,7 +3,7 @@ package io.minikafka.group.consumer;
 import io.minikafka.PartitionId;
 import io.minikafka.group.EventContext;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.KafkaRequest;
+import io.minikafka.group.GroupRequest;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -23,7 +23,7 @@ public record ConsumerHeartbeat(
     @Nullable String assignor,
     @Nullable Set<PartitionId> owned,
     Predicate<String> visible)
-    implements KafkaRequest {
+    implements GroupRequest {
   // Special values of the epoch.
   public static final int JOIN = 0;
   public static final int LEAVE = -1;

@@ -76,7 +76,8 @@ public record DeliveredRange(
     return releasedAtMs == PURGED;
   }
 
-  public boolean isWaiting() {
+  /** Whether the jobs wait for their retry delay or for their dead letters. */
+  public boolean isDeferred() {
     return awaitsDeadLetter() || awaitsRetry();
   }
 

@@ -4,7 +4,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.group.EventContext;
 import io.minikafka.group.FailedRecords;
 import io.minikafka.group.GroupEvent.Effect;
-import io.minikafka.group.KafkaRequest;
+import io.minikafka.group.GroupRequest;
 import io.minikafka.group.record.FailedRange;
 import io.minikafka.group.record.GroupRecord.FailedPage;
 import io.minikafka.group.result.GroupResult;
@@ -16,7 +16,7 @@ import java.util.Optional;
  * A change of a share group's {@link FailedRecords}. Its archived pages come from the offsets log.
  * Immutable.
  */
-public sealed interface FailureRequest extends KafkaRequest {
+public sealed interface FailureRequest extends GroupRequest {
   /**
    * Adds the positions of the group's dead letters.
    *

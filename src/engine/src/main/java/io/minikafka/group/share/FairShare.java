@@ -17,7 +17,7 @@ record FairShare(Capacity capacity, ShareGroup group) {
    * A partition delivers no new records while this many of its ranges wait for a retry or a dead
    * letter. A reset stores all its ranges in one record.
    */
-  static final int MAX_WAITING_RANGES = 5_000;
+  static final int MAX_DEFERRED_RANGES = 5_000;
 
   static final String TOO_MANY_LOCKS =
       "the group's running jobs use its share of minikafka.group.max-bytes; settle them, or increase the heap";
@@ -31,12 +31,12 @@ record FairShare(Capacity capacity, ShareGroup group) {
 
   /** Whether the partition may deliver records for the first time. Each may become a retry. */
   boolean allowsNewJob(PartitionId id) {
-    return group.offsets.pages(id).waitingCount() < MAX_WAITING_RANGES && isWithinShare();
+    return group.offsets.pages(id).deferredCount() < MAX_DEFERRED_RANGES && isWithinShare();
   }
 
   private boolean isWithinShare() {
     // A waiting range usually lies between finished ones, which it keeps from merging.
-    long held = group.locks.bytes() + Footprint.ofDeliveries(2 * group.offsets.waitingRanges());
+    long held = group.locks.bytes() + Footprint.ofDeliveries(2 * group.offsets.deferredRanges());
     return held <= MIN_BYTES || capacity.hasFreeForNewGroups(held);
   }
 }

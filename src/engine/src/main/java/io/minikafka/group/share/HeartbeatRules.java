@@ -92,7 +92,7 @@ final class HeartbeatRules {
     return demand.partitions().stream()
         .findFirst()
         .flatMap(id -> table.topics.withId(id.topicId()))
-        .flatMap(topic -> new TopicStart(context, name, topic, demand.logs()).whyNotUnasked())
+        .flatMap(topic -> new TopicStart(context, name, topic, demand.logs()).checkImplicitStart())
         .flatMap(why -> Checks.refuse(BrokerError.NOT_POSSIBLE, why));
   }
 

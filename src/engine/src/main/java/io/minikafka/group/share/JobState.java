@@ -11,18 +11,22 @@ import io.minikafka.group.share.RecordLocks.Lock;
  * <pre>{@code
  * From               When                                    To
  * Waiting            a worker takes it                       Running, with one more attempt
- * Running            it is accepted                          Finished
- *                    it is rejected                          Failed
+ * Running            it is accepted                          Ended
+ *                    it is rejected                          AwaitingLetter
  *                    it is released, or its lock ends        Retrying; Waiting without a delay
  *                    it is returned, or was never sent       Waiting, with the attempt undone
  *                    its lock is renewed                     Running
- *                    it is purged                            Running; Finished instead of a retry
+ *                    it is purged                            Running; Ended instead of a retry
  * Retrying           its delay ends                          Waiting
- * Waiting, Retrying  no attempt is left, or it is deleted    Failed
- *                    it is purged, or has no record          Finished
- * Failed             its dead letter is durable, or not due  Finished
- * Finished           an operator redrives it                 Waiting, with all its attempts
+ * Waiting, Retrying  no attempt is left, or it is deleted    AwaitingLetter
+ *                    it is purged, or has no record          Ended
+ * AwaitingLetter     its dead letter is durable, or not due  Ended
+ * Ended              an operator redrives it                 Waiting, with all its attempts
  * }</pre>
+ *
+ * <p>Waiting, running and retrying mean what they mean in the manual. A <em>failed</em> job is not
+ * a state of its own: it awaits its dead letter, or it has ended and is listed in the group's
+ * {@link io.minikafka.group.FailedRecords}.
  */
 sealed interface JobState {
   /** The number of deliveries so far, or {@link DeliveredRange#FINISHED}. */
@@ -44,7 +48,7 @@ sealed interface JobState {
     /** Only a renewal uses {@code renewed}. */
     JobState acknowledge(Action action, Lock renewed, RetryDelay delay) {
       return switch (action) {
-        case FINISH -> Finished.STATE;
+        case FINISH -> Ended.STATE;
         case REJECT -> fail(Failure.REJECTED);
         case RELEASE -> release(delay);
         case RETURN -> undoAttempt();
@@ -58,11 +62,11 @@ sealed interface JobState {
     }
 
     JobState undoAttempt() {
-      return isPurged ? Finished.STATE : new Waiting(attempts - 1);
+      return isPurged ? Ended.STATE : new Waiting(attempts - 1);
     }
 
     private JobState release(RetryDelay delay) {
-      return isPurged ? Finished.STATE : queued(attempts, delay.releaseTime(attempts), delay);
+      return isPurged ? Ended.STATE : queued(attempts, delay.releaseTime(attempts), delay);
     }
   }
 
@@ -70,11 +74,11 @@ sealed interface JobState {
   record Retrying(int attempts, long releasedAtMs) implements Queued {}
 
   /** The job waits for its dead letter. */
-  record Failed(int attempts, Failure reason) implements JobState {}
+  record AwaitingLetter(int attempts, Failure reason) implements JobState {}
 
   /** The job is not delivered again: accepted, purged, dropped, a dead letter, or absent. */
-  record Finished() implements JobState {
-    static final Finished STATE = new Finished();
+  record Ended() implements JobState {
+    static final Ended STATE = new Ended();
 
     @Override
     public int attempts() {
@@ -82,15 +86,15 @@ sealed interface JobState {
     }
   }
 
-  default Failed fail(Failure reason) {
-    return new Failed(attempts(), reason);
+  default AwaitingLetter fail(Failure reason) {
+    return new AwaitingLetter(attempts(), reason);
   }
 
   default JobState purge() {
     return switch (this) {
-      case Queued _ -> Finished.STATE;
+      case Queued _ -> Ended.STATE;
       case Running(int attempts, Lock lock, var _) -> new Running(attempts, lock, true);
-      case Failed _, Finished _ -> this;
+      case AwaitingLetter _, Ended _ -> this;
     };
   }
 
@@ -101,10 +105,10 @@ sealed interface JobState {
   /** The state of a stored range that has no lock. */
   static JobState of(DeliveredRange range, RetryDelay delay) {
     if (range.count() == DeliveredRange.FINISHED || range.isPurged()) {
-      return Finished.STATE;
+      return Ended.STATE;
     }
     return range.awaitsDeadLetter()
-        ? new Failed(range.count(), range.failure())
+        ? new AwaitingLetter(range.count(), range.failure())
         : queued(range.count(), range.releasedAtMs(), delay);
   }
 
@@ -117,7 +121,7 @@ sealed interface JobState {
   /** The stored form. A lock without a claim is not part of it. */
   default DeliveredRange toRange(long first, long end) {
     return switch (this) {
-      case Waiting _, Finished _ -> new DeliveredRange(first, end, attempts());
+      case Waiting _, Ended _ -> new DeliveredRange(first, end, attempts());
       case Running(int attempts, Lock lock, boolean isPurged) ->
           new DeliveredRange(
               first,
@@ -128,7 +132,7 @@ sealed interface JobState {
               lock.claim());
       case Retrying(int attempts, long releasedAtMs) ->
           new DeliveredRange(first, end, attempts, Failure.NONE, releasedAtMs);
-      case Failed(int attempts, Failure reason) ->
+      case AwaitingLetter(int attempts, Failure reason) ->
           new DeliveredRange(first, end, attempts, reason, 0);
     };
   }

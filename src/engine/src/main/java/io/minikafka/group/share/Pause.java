@@ -3,14 +3,14 @@ package io.minikafka.group.share;
 import io.minikafka.group.Checks;
 import io.minikafka.group.EventContext;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.KafkaRequest;
+import io.minikafka.group.GroupRequest;
 import io.minikafka.group.result.GroupResult;
 
 /**
  * Pauses or resumes a share group. A paused group delivers nothing, but its running jobs can still
  * be renewed and settled. The pause is a hidden config. The memory limit never refuses it.
  */
-public record Pause(boolean paused, boolean validateOnly) implements KafkaRequest {
+public record Pause(boolean paused, boolean validateOnly) implements GroupRequest {
   /** A repeated request changes nothing, and keeps the time of the pause. */
   public record Done(boolean isChange) implements GroupResult.ProtocolResult {}
 

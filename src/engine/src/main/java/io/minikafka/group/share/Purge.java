@@ -3,7 +3,7 @@ package io.minikafka.group.share;
 import io.minikafka.PartitionId;
 import io.minikafka.group.EventContext;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.KafkaRequest;
+import io.minikafka.group.GroupRequest;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
@@ -22,7 +22,7 @@ import java.util.function.Function;
  */
 public record Purge(
     Optional<Scope> preview, Function<PartitionId, Optional<JobLog>> logs, boolean validateOnly)
-    implements KafkaRequest {
+    implements GroupRequest {
   /**
    * The jobs that a purge may affect.
    *

@@ -5,13 +5,13 @@ import io.minikafka.TopicPartition;
 import io.minikafka.group.PagedCommit.Window;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.record.DeliveredRange.Failure;
-import io.minikafka.group.share.JobState.Failed;
-import io.minikafka.group.share.JobState.Finished;
+import io.minikafka.group.share.JobState.AwaitingLetter;
+import io.minikafka.group.share.JobState.Ended;
 import io.minikafka.group.share.JobState.Queued;
 import io.minikafka.group.share.JobState.Retrying;
 import io.minikafka.group.share.JobState.Running;
 import io.minikafka.group.share.JobState.Waiting;
-import io.minikafka.group.share.JobStatus.State;
+import io.minikafka.group.share.QueuedJobStatus.State;
 import io.minikafka.group.share.SharePartition.Run;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -36,7 +36,7 @@ public final class QueueView {
   }
 
   /** Jobs in the order of topic name, partition and offset. The last page has no next one. */
-  public record Page(List<JobStatus> jobs, Optional<Cursor> next) {}
+  public record Page(List<QueuedJobStatus> jobs, Optional<Cursor> next) {}
 
   private final ShareGroup group;
   private final GroupConfig config;
@@ -116,7 +116,7 @@ public final class QueueView {
    * waiting positions have no record.
    */
   public Page jobs(State state, Predicate<String> topics, Cursor from, int limit) {
-    List<JobStatus> jobs = new ArrayList<>();
+    List<QueuedJobStatus> jobs = new ArrayList<>();
     for (var entry : partitions().tailMap(from.partition).entrySet()) {
       if (!topics.test(entry.getKey().topic())) {
         continue;
@@ -136,13 +136,13 @@ public final class QueueView {
   }
 
   /** Empty if the group does not read the partition, or the log has no job there to deliver. */
-  public Optional<JobStatus> job(PartitionId id, long offset) {
+  public Optional<QueuedJobStatus> job(PartitionId id, long offset) {
     return group
         .offsets
         .head(id)
         .flatMap(head ->
             offset < head.offset()
-                ? Optional.of(new Run(offset, offset + 1, Finished.STATE))
+                ? Optional.of(new Run(offset, offset + 1, Ended.STATE))
                 : jobRuns(id, log(id), OffsetRange.of(offset)).stream().findFirst())
         .map(run -> describe(id, offset, run));
   }
@@ -175,18 +175,18 @@ public final class QueueView {
       case Waiting _ -> State.WAITING;
       case Running _ -> State.RUNNING;
       case Retrying _ -> State.RETRYING;
-      case Failed _ -> State.FAILED;
-      case Finished _ -> State.FINISHED;
+      case AwaitingLetter _ -> State.FAILED;
+      case Ended _ -> State.FINISHED;
     };
   }
 
-  private JobStatus describe(PartitionId id, long offset, Run run) {
+  private QueuedJobStatus describe(PartitionId id, long offset, Run run) {
     State state = stateOf(run);
     return switch (run.state()) {
       case Waiting(int attempts) ->
-          new JobStatus(id, offset, state, attempts, 0, 0, "", Failure.NONE);
+          new QueuedJobStatus(id, offset, state, attempts, 0, 0, "", Failure.NONE);
       case Running(int attempts, var lock, var _) ->
-          new JobStatus(
+          new QueuedJobStatus(
               id,
               offset,
               state,
@@ -197,7 +197,7 @@ public final class QueueView {
               Failure.NONE);
       case Retrying(int attempts, long releasedAtMs) ->
           // Release times are rounded up.
-          new JobStatus(
+          new QueuedJobStatus(
               id,
               offset,
               state,
@@ -206,9 +206,9 @@ public final class QueueView {
               releasedAtMs + config.shareRetryDelayMs(attempts),
               "",
               Failure.NONE);
-      case Failed(int attempts, Failure reason) ->
-          new JobStatus(id, offset, state, attempts, 0, 0, "", reason);
-      case Finished _ -> new JobStatus(id, offset, state, 0, 0, 0, "", Failure.NONE);
+      case AwaitingLetter(int attempts, Failure reason) ->
+          new QueuedJobStatus(id, offset, state, attempts, 0, 0, "", reason);
+      case Ended _ -> new QueuedJobStatus(id, offset, state, 0, 0, 0, "", Failure.NONE);
     };
   }
 }

@@ -27,7 +27,7 @@ import java.util.Set;
  */
 final class RedriveRules {
   /** Limits the ranges of marked letters too, because every change rewrites all of them. */
-  private static final int MAX_RANGES = FairShare.MAX_WAITING_RANGES;
+  private static final int MAX_RANGES = FairShare.MAX_DEFERRED_RANGES;
 
   static final GroupResult MOVED =
       new GroupResult.Refused(

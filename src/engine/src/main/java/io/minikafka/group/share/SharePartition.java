@@ -4,8 +4,8 @@ import io.minikafka.group.PagedCommit.Window;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.record.DeliveredRange.Failure;
-import io.minikafka.group.share.JobState.Failed;
-import io.minikafka.group.share.JobState.Finished;
+import io.minikafka.group.share.JobState.AwaitingLetter;
+import io.minikafka.group.share.JobState.Ended;
 import io.minikafka.group.share.JobState.Queued;
 import io.minikafka.group.share.JobState.Retrying;
 import io.minikafka.group.share.JobState.Running;
@@ -167,7 +167,7 @@ final class SharePartition {
     update(
         range.first(),
         range.end(),
-        old -> old instanceof Queued || old.isLockedBy(worker) ? Finished.STATE : old);
+        old -> old instanceof Queued || old.isLockedBy(worker) ? Ended.STATE : old);
   }
 
   /**
@@ -198,17 +198,17 @@ final class SharePartition {
       }
       // Records that were deleted before their first delivery get no dead letter. Such a backlog
       // can have millions of offsets, and nothing is left to copy.
-      if (state instanceof Failed
+      if (state instanceof AwaitingLetter
           && (state.attempts() == 0 || config.deadLetterTopic().isEmpty())) {
         dropped.add(state.toRange(run.first, run.end));
-        update(run.first, run.end, _ -> Finished.STATE);
+        update(run.first, run.end, _ -> Ended.STATE);
       }
     }
   }
 
   /** Finishes records whose dead letters are durable, unless a reset has queued them again. */
   void finishFailed(OffsetRange range) {
-    update(range.first(), range.end(), old -> old instanceof Failed ? Finished.STATE : old);
+    update(range.first(), range.end(), old -> old instanceof AwaitingLetter ? Ended.STATE : old);
   }
 
   /** Finishes the queued records below {@code end}, and keeps the locked ones from a retry. */
@@ -219,9 +219,9 @@ final class SharePartition {
   /** Gives the finished records all their attempts again. Any other record is left as it is. */
   void reopen(long first, long end) {
     if (first < states.firstKey() && first >= window.first) {
-      states.put(first, Finished.STATE);
+      states.put(first, Ended.STATE);
     }
-    update(first, end, old -> old instanceof Finished ? Waiting.NEW : old);
+    update(first, end, old -> old instanceof Ended ? Waiting.NEW : old);
   }
 
   /**

@@ -3,7 +3,7 @@ package io.minikafka.group.share;
 import io.minikafka.PartitionId;
 import io.minikafka.group.EventContext;
 import io.minikafka.group.GroupEvent.Effect;
-import io.minikafka.group.KafkaRequest;
+import io.minikafka.group.GroupRequest;
 import io.minikafka.group.record.GroupRecord.FailedPage;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.BrokerError;
@@ -16,7 +16,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A validated request to a share group. Immutable. */
-public sealed interface ShareRequest extends KafkaRequest {
+public sealed interface ShareRequest extends GroupRequest {
   /** ShareGroupHeartbeat. A null rack or subscription means "unchanged". */
   record Heartbeat(
       String member,

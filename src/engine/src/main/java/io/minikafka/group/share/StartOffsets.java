@@ -28,8 +28,8 @@ import java.util.stream.Stream;
  *
  * <p>A group starts in all partitions of a topic at once, as {@code share.auto.offset.reset} says.
  * If that config is not set, the group must not repeat the history of other groups. An HTTP worker
- * is then {@linkplain TopicStart#whyNotUnasked refused} in a used topic. A Kafka client has no such
- * error, so it gets the safe start of {@link TopicUse}.
+ * is then {@linkplain TopicStart#checkImplicitStart refused} in a used topic. A Kafka client has no
+ * such error, so it gets the safe start of {@link TopicUse}.
  *
  * <p>Any other partition without an offset was added later or left out of a reset. It starts at 0,
  * as in Kafka, so that no record is skipped. If its offset was deleted, it continues there.

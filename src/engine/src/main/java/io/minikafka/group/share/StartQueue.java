@@ -4,7 +4,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.group.Checks;
 import io.minikafka.group.EventContext;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.KafkaRequest;
+import io.minikafka.group.GroupRequest;
 import io.minikafka.group.TopicsView.TopicView;
 import io.minikafka.group.config.GroupConfig.OffsetReset;
 import io.minikafka.group.result.GroupResult;
@@ -29,7 +29,7 @@ public record StartQueue(
     Optional<OffsetReset> start,
     Function<PartitionId, Optional<LogBounds>> logs,
     boolean validateOnly)
-    implements KafkaRequest {
+    implements GroupRequest {
   /**
    * @param start the one that was used; empty if the group was left as it is
    * @param warning why a group without offsets was left so; otherwise empty

@@ -61,7 +61,7 @@ final class TopicStart {
   /**
    * Why an HTTP worker must not start the group here; empty if it may, or the group has started.
    */
-  Optional<String> whyNotUnasked() {
+  Optional<String> checkImplicitStart() {
     return isStarted()
             || StartOffsets.offsetReset(context.table.config(group), true).isPresent()
             || !isUsed()

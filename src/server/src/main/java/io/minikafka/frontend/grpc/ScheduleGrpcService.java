@@ -22,8 +22,8 @@ import io.minikafka.admin.v1.ScheduleServiceRunJobsRequest;
 import io.minikafka.admin.v1.ScheduleServiceRunJobsResponse;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.schedule.ScheduleStatus;
-import io.minikafka.broker.schedule.admin.JobStatus;
 import io.minikafka.broker.schedule.admin.ScheduleAdministration;
+import io.minikafka.broker.schedule.admin.ScheduledJobStatus;
 import io.minikafka.frontend.grpc.call.Calls;
 import io.minikafka.frontend.grpc.call.ThrottledFeed;
 import io.minikafka.frontend.grpc.convert.ScheduleMessages;
@@ -136,7 +136,8 @@ public class ScheduleGrpcService implements ScheduleService {
         Function.identity());
   }
 
-  private static ScheduleServiceRunJobsResponse ran(List<JobStatus> jobs, ScheduleStatus schedule) {
+  private static ScheduleServiceRunJobsResponse ran(
+      List<ScheduledJobStatus> jobs, ScheduleStatus schedule) {
     return ScheduleServiceRunJobsResponse.newBuilder()
         .addAllJobs(ScheduleMessages.statuses(jobs))
         .setSchedule(TopicMessages.schedule(schedule))

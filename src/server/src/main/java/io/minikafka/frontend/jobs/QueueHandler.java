@@ -3,14 +3,14 @@ package io.minikafka.frontend.jobs;
 import static io.minikafka.security.acl.ResourceType.GROUP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.minikafka.broker.queue.admin.JobPage;
-import io.minikafka.broker.queue.admin.JobQuery;
+import io.minikafka.broker.queue.admin.QueuedJobPage;
+import io.minikafka.broker.queue.admin.QueuedJobQuery;
 import io.minikafka.broker.records.search.RecordPreview;
 import io.minikafka.group.record.DeliveredRange.Failure;
 import io.minikafka.group.share.JobCounts;
-import io.minikafka.group.share.JobStatus;
-import io.minikafka.group.share.JobStatus.State;
 import io.minikafka.group.share.QueueStatus;
+import io.minikafka.group.share.QueuedJobStatus;
+import io.minikafka.group.share.QueuedJobStatus.State;
 import io.minikafka.record.Utf8;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
@@ -42,7 +42,7 @@ final class QueueHandler {
       throw JobError.badRequest("The parameter 'key' must not be empty");
     }
     var query =
-        new JobQuery(
+        new QueuedJobQuery(
             group,
             given.text("state").map(QueueHandler::state),
             given.text("key").orElse(""),
@@ -92,14 +92,14 @@ final class QueueHandler {
         .put("waitingAtMost", counts.isWaitingAtMost());
   }
 
-  private static JsonObject page(JobPage page) {
+  private static JsonObject page(QueuedJobPage page) {
     var json = JsonObject.of("jobs", page.jobs().stream().map(QueueHandler::job).toList());
     putIf(json, !page.nextToken().isEmpty(), "cursor", page.nextToken());
     return putIf(json, !page.notes().isEmpty(), "notes", page.notes());
   }
 
-  private static JsonObject job(JobPage.Job job) {
-    JobStatus status = job.status();
+  private static JsonObject job(QueuedJobPage.Job job) {
+    QueuedJobStatus status = job.status();
     var json =
         new JsonObject()
             .put("topic", job.topic())

@@ -68,7 +68,7 @@ class QueueFindingsTest {
     broker
         .data()
         .coordinator()
-        .ask(ticket -> new GroupEvent.Kafka(ticket, "workers", new Pause(true, false)))
+        .ask(ticket -> new GroupEvent.Request(ticket, "workers", new Pause(true, false)))
         .get();
     moveClock(Duration.ofMinutes(10));
     assertEquals(List.of(), findings());

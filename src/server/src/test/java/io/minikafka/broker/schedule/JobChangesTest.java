@@ -1,13 +1,13 @@
 package io.minikafka.broker.schedule;
 
 import static io.minikafka.broker.schedule.TestJobs.TARGET;
-import static io.minikafka.broker.schedule.admin.JobStatus.State.CANCELLED;
-import static io.minikafka.broker.schedule.admin.JobStatus.State.CANCELLED_OR_DELIVERED;
-import static io.minikafka.broker.schedule.admin.JobStatus.State.DELIVERED;
-import static io.minikafka.broker.schedule.admin.JobStatus.State.IN_TRANSACTION;
-import static io.minikafka.broker.schedule.admin.JobStatus.State.NOT_FOUND;
-import static io.minikafka.broker.schedule.admin.JobStatus.State.REPLACED;
-import static io.minikafka.broker.schedule.admin.JobStatus.State.WAITING;
+import static io.minikafka.broker.schedule.admin.ScheduledJobStatus.State.CANCELLED;
+import static io.minikafka.broker.schedule.admin.ScheduledJobStatus.State.CANCELLED_OR_DELIVERED;
+import static io.minikafka.broker.schedule.admin.ScheduledJobStatus.State.DELIVERED;
+import static io.minikafka.broker.schedule.admin.ScheduledJobStatus.State.IN_TRANSACTION;
+import static io.minikafka.broker.schedule.admin.ScheduledJobStatus.State.NOT_FOUND;
+import static io.minikafka.broker.schedule.admin.ScheduledJobStatus.State.REPLACED;
+import static io.minikafka.broker.schedule.admin.ScheduledJobStatus.State.WAITING;
 import static io.minikafka.suite.Poll.await;
 import static io.minikafka.topic.Fixtures.done;
 import static io.minikafka.topic.Fixtures.refused;
@@ -22,10 +22,10 @@ import io.minikafka.admin.v1.ScheduleServiceListJobsRequest;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.schedule.TestJobs.Job;
-import io.minikafka.broker.schedule.admin.JobPage;
 import io.minikafka.broker.schedule.admin.JobSelection;
-import io.minikafka.broker.schedule.admin.JobStatus;
 import io.minikafka.broker.schedule.admin.ScheduleAdministration;
+import io.minikafka.broker.schedule.admin.ScheduledJobPage;
+import io.minikafka.broker.schedule.admin.ScheduledJobStatus;
 import io.minikafka.caller.Caller;
 import io.minikafka.frontend.grpc.convert.ScheduleMessages;
 import io.minikafka.net.BufferLeaks;
@@ -209,7 +209,7 @@ class JobChangesTest {
     }
     assertTrue(setPaused(true));
 
-    List<JobStatus> before =
+    List<ScheduledJobStatus> before =
         done(
             admin()
                 .runJobs(Caller.BROKER, "later", TopicPrecondition.NONE, keys(keys), false)
@@ -217,7 +217,7 @@ class JobChangesTest {
 
     assertEquals(
         IntStream.range(0, 7).mapToObj(i -> Optional.of(new Position(tomorrowMs, i))).toList(),
-        before.stream().map(JobStatus::job).toList());
+        before.stream().map(ScheduledJobStatus::job).toList());
     List<FoundRecord> due = listed(request());
     assertEquals(
         List.of(keys), due.stream().map(job -> job.getHeaders(0).getValue().getText()).toList());
@@ -300,7 +300,7 @@ class JobChangesTest {
   }
 
   /** The least of three runs, because the delivery may still be reading during one. */
-  private long bytesReadBy(Supplier<CompletableFuture<Result<List<JobStatus>>>> call) {
+  private long bytesReadBy(Supplier<CompletableFuture<Result<List<ScheduledJobStatus>>>> call) {
     long least = Long.MAX_VALUE;
     for (int i = 0; i < 3; i++) {
       long before = broker.readBytes();
@@ -339,11 +339,11 @@ class JobChangesTest {
         .changed();
   }
 
-  private List<JobStatus.State> cancel(String... keys) {
+  private List<ScheduledJobStatus.State> cancel(String... keys) {
     return cancel(keys(keys));
   }
 
-  private List<JobStatus.State> cancel(JobSelection selection) {
+  private List<ScheduledJobStatus.State> cancel(JobSelection selection) {
     return states(
         admin().cancelJobs(Caller.BROKER, "later", TopicPrecondition.NONE, selection, false));
   }
@@ -353,7 +353,7 @@ class JobChangesTest {
   }
 
   private List<FoundRecord> listed(ScheduleServiceListJobsRequest.Builder request) {
-    Feed<JobPage> feed =
+    Feed<ScheduledJobPage> feed =
         done(
             admin()
                 .listJobs(
@@ -378,8 +378,9 @@ class JobChangesTest {
     return new JobSelection.Keys(Stream.of(keys).map(UTF_8::encode).toList());
   }
 
-  private static List<JobStatus.State> states(CompletableFuture<Result<List<JobStatus>>> call) {
-    return done(call.join()).stream().map(JobStatus::state).toList();
+  private static List<ScheduledJobStatus.State> states(
+      CompletableFuture<Result<List<ScheduledJobStatus>>> call) {
+    return done(call.join()).stream().map(ScheduledJobStatus::state).toList();
   }
 
   private static ProducerRecord<byte[], byte[]> record(String key, String value, long dueMs) {

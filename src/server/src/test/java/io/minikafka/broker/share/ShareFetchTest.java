@@ -58,7 +58,7 @@ class ShareFetchTest {
     broker.startGroups();
     encoder = new BatchEncoder(broker.data);
     var join = new ShareRequest.Heartbeat("m", 0, null, "c", "h", List.of("t"));
-    broker.coordinator.ask(ticket -> new GroupEvent.Kafka(ticket, "g", join)).get();
+    broker.coordinator.ask(ticket -> new GroupEvent.Request(ticket, "g", join)).get();
     connection = broker.open(TestBroker.caller(1), peer);
     session = connection.shares().open("g", "m");
     session.update(List.of(partition.id()), List.of());

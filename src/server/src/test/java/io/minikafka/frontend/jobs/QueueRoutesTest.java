@@ -14,12 +14,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.minikafka.TopicPartition;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.audit.AuditEvent;
-import io.minikafka.broker.queue.admin.JobPage;
-import io.minikafka.broker.queue.admin.JobQuery;
 import io.minikafka.broker.queue.admin.QueueAdministration;
+import io.minikafka.broker.queue.admin.QueuedJobPage;
+import io.minikafka.broker.queue.admin.QueuedJobQuery;
 import io.minikafka.caller.Caller;
-import io.minikafka.group.share.JobStatus.State;
 import io.minikafka.group.share.QueueView.Cursor;
+import io.minikafka.group.share.QueuedJobStatus.State;
 import io.minikafka.net.BufferLeaks;
 import io.minikafka.result.Result;
 import io.minikafka.security.TestAcls;
@@ -253,7 +253,8 @@ class QueueRoutesTest {
     var ops = new Caller(1, "User:ops", "test", "");
     var secret = Optional.of(new Cursor(new TopicPartition("secret", 0), 1));
     assertRefused(
-        "READ", queues.listJobs(ops, new JobQuery("workers", Optional.empty(), "", secret, 0, "")));
+        "READ",
+        queues.listJobs(ops, new QueuedJobQuery("workers", Optional.empty(), "", secret, 0, "")));
     assertRefused("a topic of this request", queues.purge(ops, "workers", false, "", true));
     assertTrue(
         broker.auditEvents("records.search").stream()
@@ -272,9 +273,9 @@ class QueueRoutesTest {
     return queues.purge(Caller.BROKER, "workers", failed, token, validateOnly);
   }
 
-  private JobPage at(long offset) {
+  private QueuedJobPage at(long offset) {
     var position = Optional.of(new Cursor(new TopicPartition("jobs", 0), offset));
-    var query = new JobQuery("workers", Optional.empty(), "", position, 0, "");
+    var query = new QueuedJobQuery("workers", Optional.empty(), "", position, 0, "");
     return done(queues.listJobs(Caller.BROKER, query).join());
   }
 

@@ -6,7 +6,7 @@ import static java.util.stream.Collectors.groupingBy;
 
 import io.minikafka.TopicPartition;
 import io.minikafka.broker.match.FieldPattern;
-import io.minikafka.broker.queue.admin.JobPage.Job;
+import io.minikafka.broker.queue.admin.QueuedJobPage.Job;
 import io.minikafka.broker.records.RecordAccess;
 import io.minikafka.broker.records.scan.Skipped;
 import io.minikafka.broker.records.scan.Visibility;
@@ -15,9 +15,9 @@ import io.minikafka.broker.records.search.RecordPreview;
 import io.minikafka.broker.records.search.Search;
 import io.minikafka.broker.records.search.SearchPage;
 import io.minikafka.caller.Caller;
-import io.minikafka.group.share.JobStatus;
-import io.minikafka.group.share.JobStatus.State;
 import io.minikafka.group.share.QueueView.Cursor;
+import io.minikafka.group.share.QueuedJobStatus;
+import io.minikafka.group.share.QueuedJobStatus.State;
 import io.minikafka.result.Futures;
 import io.minikafka.result.Result;
 import io.minikafka.text.DisplayFormat;
@@ -170,7 +170,7 @@ final class JobRecords {
         });
   }
 
-  static Optional<RecordPreview> find(List<RecordPreview> ofTopic, JobStatus job) {
+  static Optional<RecordPreview> find(List<RecordPreview> ofTopic, QueuedJobStatus job) {
     return ofTopic.stream()
         .filter(
             one -> one.partition() == job.partition().partition() && one.offset() == job.offset())

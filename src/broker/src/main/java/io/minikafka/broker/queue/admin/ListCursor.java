@@ -1,8 +1,8 @@
 package io.minikafka.broker.queue.admin;
 
 import io.minikafka.TopicPartition;
-import io.minikafka.group.share.JobStatus.State;
 import io.minikafka.group.share.QueueView.Cursor;
+import io.minikafka.group.share.QueuedJobStatus.State;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import java.util.Optional;
@@ -39,7 +39,7 @@ sealed interface ListCursor {
   }
 
   /** Running jobs come first and waiting ones last, because a backlog would hide all others. */
-  static ListCursor first(JobQuery query) {
+  static ListCursor first(QueuedJobQuery query) {
     return query.key().isEmpty()
         ? first(query.state().orElse(State.RUNNING))
         : new InSearch(Cursor.FIRST, false);
@@ -59,7 +59,7 @@ sealed interface ListCursor {
     };
   }
 
-  static Result<ListCursor> of(JobQuery query) {
+  static Result<ListCursor> of(QueuedJobQuery query) {
     if (query.pageToken().isEmpty()) {
       return Result.done(first(query));
     }
@@ -76,7 +76,7 @@ sealed interface ListCursor {
             "page_token", "the token of the next page is invalid, or belongs to other filters"));
   }
 
-  private boolean fits(JobQuery query) {
+  private boolean fits(QueuedJobQuery query) {
     boolean isByState = query.key().isEmpty();
     return switch (this) {
       case InState(State state, Cursor _) -> isByState && query.wants(state);

@@ -16,7 +16,7 @@ import io.minikafka.broker.records.RecordAccess;
 import io.minikafka.caller.Caller;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.KafkaRequest;
+import io.minikafka.group.GroupRequest;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.share.JobCounts;
 import io.minikafka.group.share.Pause;
@@ -76,20 +76,22 @@ public record QueueAdministration(
   }
 
   /** Leaves out the topics that the caller may not read. */
-  public CompletableFuture<Result<JobPage>> listJobs(Caller caller, JobQuery query) {
+  public CompletableFuture<Result<QueuedJobPage>> listJobs(Caller caller, QueuedJobQuery query) {
     record Scope(NavigableMap<TopicPartition, PartitionId> partitions, boolean readsCommitted) {}
-    Function<ListCursor, CompletableFuture<Result<JobPage>>> list =
+    Function<ListCursor, CompletableFuture<Result<QueuedJobPage>>> list =
         from ->
             then(
                 query(query.group(), view -> new Scope(view.partitions(), view.readsCommitted())),
                 scope ->
-                    new JobListing(this, caller, query, scope.partitions, scope.readsCommitted)
+                    new QueuedJobListing(
+                            this, caller, query, scope.partitions, scope.readsCommitted)
                         .run(from));
     return query
         .problem()
         .map(Result::<ListCursor>refused)
         .orElseGet(() -> ListCursor.of(query))
-        .compose(from -> records.withMemory(caller, JobListing.HEAP_BYTES, () -> list.apply(from)));
+        .compose(from ->
+            records.withMemory(caller, QueuedJobListing.HEAP_BYTES, () -> list.apply(from)));
   }
 
   public CompletableFuture<Result<PauseOutcome>> setPaused(
@@ -237,8 +239,8 @@ public record QueueAdministration(
                 .formatted(what, Echo.of(group), caller.principal(), caller.host())));
   }
 
-  private CompletableFuture<Result<GroupResult>> ask(String group, KafkaRequest request) {
-    return coordinator.ask(ticket -> new GroupEvent.Kafka(ticket, group, request));
+  private CompletableFuture<Result<GroupResult>> ask(String group, GroupRequest request) {
+    return coordinator.ask(ticket -> new GroupEvent.Request(ticket, group, request));
   }
 
   /** The reader runs on the coordinator's thread, so it must be fast. */

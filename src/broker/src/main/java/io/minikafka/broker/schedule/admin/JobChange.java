@@ -8,7 +8,7 @@ import io.minikafka.broker.records.scan.RecordScan;
 import io.minikafka.broker.schedule.FinishedJobs;
 import io.minikafka.broker.schedule.Position;
 import io.minikafka.broker.schedule.Schedules;
-import io.minikafka.broker.schedule.admin.JobStatus.State;
+import io.minikafka.broker.schedule.admin.ScheduledJobStatus.State;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.CheckedBatch;
@@ -58,7 +58,7 @@ final class JobChange {
   private final Set<Long> handled = new HashSet<>();
 
   /** The status that each selected job had when a write dealt with it, by its index. */
-  private final Map<Integer, JobStatus> before = new HashMap<>();
+  private final Map<Integer, ScheduledJobStatus> before = new HashMap<>();
 
   private int changedJobs;
 
@@ -88,7 +88,7 @@ final class JobChange {
   }
 
   /** Returns the states from before the change. */
-  CompletableFuture<Result<List<JobStatus>>> run() {
+  CompletableFuture<Result<List<ScheduledJobStatus>>> run() {
     var write = new Write();
     return schedules
         .betweenSteps(schedule.topic(), write::append)
@@ -101,13 +101,13 @@ final class JobChange {
     private final List<CheckedBatch> batches = new ArrayList<>();
     private final NavigableSet<Position> changed = new TreeSet<>();
     private Optional<RecentWrites.Write> written = Optional.empty();
-    private Result<List<JobStatus>> statuses = Result.done(List.of());
+    private Result<List<ScheduledJobStatus>> statuses = Result.done(List.of());
     private Optional<Refusal> invalid = Optional.empty();
     private long bytes;
     private boolean isFull;
 
     @SuppressWarnings("MustBeClosedChecker") // The batches outlive this call.
-    CompletableFuture<Result<List<JobStatus>>> append(FinishedJobs finished) {
+    CompletableFuture<Result<List<ScheduledJobStatus>>> append(FinishedJobs finished) {
       Arena arena = Arena.ofShared();
       return schedule
           .partition()
@@ -174,9 +174,9 @@ final class JobChange {
     }
 
     /** A later write finds the new records of the earlier ones, which the caller must not see. */
-    private List<JobStatus> asBefore(List<JobStatus> found) {
-      List<JobStatus> all = new ArrayList<>();
-      for (JobStatus status : found) {
+    private List<ScheduledJobStatus> asBefore(List<ScheduledJobStatus> found) {
+      List<ScheduledJobStatus> all = new ArrayList<>();
+      for (ScheduledJobStatus status : found) {
         if (status.state() == State.WAITING
             && handled.contains(status.job().orElseThrow().offset())) {
           before.putIfAbsent(all.size(), status);

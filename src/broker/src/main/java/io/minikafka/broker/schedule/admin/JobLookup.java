@@ -7,7 +7,7 @@ import io.minikafka.broker.records.scan.RecordScan;
 import io.minikafka.broker.schedule.FinishedJobs;
 import io.minikafka.broker.schedule.KeyHasher;
 import io.minikafka.broker.schedule.Position;
-import io.minikafka.broker.schedule.admin.JobStatus.State;
+import io.minikafka.broker.schedule.admin.ScheduledJobStatus.State;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import java.nio.ByteBuffer;
@@ -170,11 +170,12 @@ final class JobLookup {
    * @param finished from before the last {@link #catchUp}
    * @param onWaiting visits each waiting job once
    */
-  Result<List<JobStatus>> statuses(FinishedJobs finished, Consumer<RecordScan.Current> onWaiting) {
-    List<JobStatus> seen =
+  Result<List<ScheduledJobStatus>> statuses(
+      FinishedJobs finished, Consumer<RecordScan.Current> onWaiting) {
+    List<ScheduledJobStatus> seen =
         IntStream.range(0, histories.size()).mapToObj(i -> status(i, finished)).toList();
     Map<Long, State> missing = new HashMap<>();
-    for (JobStatus status : seen) {
+    for (ScheduledJobStatus status : seen) {
       if (status.state() == State.WAITING || status.state() == State.DELIVERED) {
         missing.put(status.job().orElseThrow().offset(), status.state());
       }
@@ -194,16 +195,17 @@ final class JobLookup {
         seen.stream()
             .map(status ->
                 status.job().filter(job -> missing.containsKey(job.offset())).isPresent()
-                    ? JobStatus.NOT_FOUND
+                    ? ScheduledJobStatus.NOT_FOUND
                     : status)
             .toList());
   }
 
-  private JobStatus status(int index, FinishedJobs finished) {
-    JobStatus newest = histories.get(index).status(finished);
+  private ScheduledJobStatus status(int index, FinishedJobs finished) {
+    ScheduledJobStatus newest = histories.get(index).status(finished);
     if (selection instanceof JobSelection.Versions(List<Position> jobs, long _)
         && newest.job().filter(job -> !job.equals(jobs.get(index))).isPresent()) {
-      return new JobStatus(State.REPLACED, Optional.of(jobs.get(index)), OptionalLong.empty());
+      return new ScheduledJobStatus(
+          State.REPLACED, Optional.of(jobs.get(index)), OptionalLong.empty());
     }
     return newest;
   }

@@ -6,7 +6,7 @@ import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.broker.records.scan.RecordScan;
 import io.minikafka.broker.schedule.FinishedJobs;
 import io.minikafka.broker.schedule.Position;
-import io.minikafka.broker.schedule.admin.JobStatus.State;
+import io.minikafka.broker.schedule.admin.ScheduledJobStatus.State;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -64,8 +64,8 @@ final class KeyHistory {
    * @param finished from before the last record was applied; otherwise a job whose cancellation has
    *     not been read yet could seem delivered
    */
-  JobStatus status(FinishedJobs finished) {
-    return new JobStatus(state(finished), Optional.ofNullable(job), cancelledMs);
+  ScheduledJobStatus status(FinishedJobs finished) {
+    return new ScheduledJobStatus(state(finished), Optional.ofNullable(job), cancelledMs);
   }
 
   private State state(FinishedJobs finished) {

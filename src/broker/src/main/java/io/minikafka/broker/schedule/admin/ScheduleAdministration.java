@@ -73,23 +73,25 @@ public final class ScheduleAdministration {
         .flatMap(schedule -> schedules.statusOrError(schedule.topic()));
   }
 
-  public Result<Feed<JobPage>> listJobs(Caller caller, JobQuery query, TopicPrecondition expected) {
+  public Result<Feed<ScheduledJobPage>> listJobs(
+      Caller caller, ScheduledJobQuery query, TopicPrecondition expected) {
     int windowJobs =
         Math.clamp(searches.memoryBytes() / WINDOW_DIVISOR / Window.JOB_BYTES, 1, 100_000);
     var listing =
-        new JobListing.Dependencies(
+        new ScheduledJobListing.Dependencies(
             schedules, dependencies.executor, dependencies.timers, windowJobs);
-    long bytes = (long) windowJobs * Window.JOB_BYTES + 2 * JobListing.PAGE_BYTES;
+    long bytes = (long) windowJobs * Window.JOB_BYTES + 2 * ScheduledJobListing.PAGE_BYTES;
     return locate(query.search().topic(), expected)
         .flatMap(schedule ->
             searches.scan(
                 caller,
                 query.search(),
                 bytes,
-                (matcher, release) -> new JobListing(schedule, query, matcher, listing, release)));
+                (matcher, release) ->
+                    new ScheduledJobListing(schedule, query, matcher, listing, release)));
   }
 
-  public CompletableFuture<Result<List<JobStatus>>> describeJobs(
+  public CompletableFuture<Result<List<ScheduledJobStatus>>> describeJobs(
       Caller caller, String name, JobSelection selection) {
     return withLookup(caller, name, TopicPrecondition.NONE, selection, this::describe);
   }
@@ -102,12 +104,13 @@ public final class ScheduleAdministration {
         .thenApply(result ->
             result.map(statuses ->
                 IntStream.range(0, records.size())
-                    .filter(i -> statuses.get(i).state() == JobStatus.State.WAITING)
+                    .filter(i -> statuses.get(i).state() == ScheduledJobStatus.State.WAITING)
                     .mapToObj(records::get)
                     .toList()));
   }
 
-  private CompletableFuture<Result<List<JobStatus>>> describe(Target schedule, JobLookup lookup) {
+  private CompletableFuture<Result<List<ScheduledJobStatus>>> describe(
+      Target schedule, JobLookup lookup) {
     return then(
         schedules.finishedJobs(schedule.topic()),
         finished ->
@@ -119,7 +122,7 @@ public final class ScheduleAdministration {
   }
 
   /** Cancels the selected jobs that wait, and returns the states from before. */
-  public CompletableFuture<Result<List<JobStatus>>> cancelJobs(
+  public CompletableFuture<Result<List<ScheduledJobStatus>>> cancelJobs(
       Caller caller,
       String name,
       TopicPrecondition expected,
@@ -129,7 +132,7 @@ public final class ScheduleAdministration {
   }
 
   /** Makes the selected jobs that wait due now, and returns the states from before. */
-  public CompletableFuture<Result<List<JobStatus>>> runJobs(
+  public CompletableFuture<Result<List<ScheduledJobStatus>>> runJobs(
       Caller caller,
       String name,
       TopicPrecondition expected,
@@ -138,7 +141,7 @@ public final class ScheduleAdministration {
     return change(caller, name, expected, selection, JobChange.Action.RUN, validateOnly);
   }
 
-  private CompletableFuture<Result<List<JobStatus>>> change(
+  private CompletableFuture<Result<List<ScheduledJobStatus>>> change(
       Caller caller,
       String name,
       TopicPrecondition expected,
@@ -174,12 +177,12 @@ public final class ScheduleAdministration {
   }
 
   /** Reserves the memory of a lookup, and calls {@code use} when it has read the log. */
-  private CompletableFuture<Result<List<JobStatus>>> withLookup(
+  private CompletableFuture<Result<List<ScheduledJobStatus>>> withLookup(
       Caller caller,
       String name,
       TopicPrecondition expected,
       JobSelection selection,
-      BiFunction<Target, JobLookup, CompletableFuture<Result<List<JobStatus>>>> use) {
+      BiFunction<Target, JobLookup, CompletableFuture<Result<List<ScheduledJobStatus>>>> use) {
     if (selection.size() < 1 || selection.size() > MAX_SELECTED) {
       String message =
           "%d jobs are selected, must be 1 to %d".formatted(selection.size(), MAX_SELECTED);

@@ -12,12 +12,12 @@ import io.minikafka.admin.v1.QueueServiceListJobsRequest;
 import io.minikafka.admin.v1.QueueServiceListJobsResponse;
 import io.minikafka.admin.v1.QueueStatus;
 import io.minikafka.admin.v1.QueueTopicCounts;
-import io.minikafka.broker.queue.admin.JobPage;
-import io.minikafka.broker.queue.admin.JobQuery;
+import io.minikafka.broker.queue.admin.QueuedJobPage;
+import io.minikafka.broker.queue.admin.QueuedJobQuery;
 import io.minikafka.group.record.DeliveredRange.Failure;
 import io.minikafka.group.share.JobCounts;
-import io.minikafka.group.share.JobStatus;
 import io.minikafka.group.share.QueueView.Cursor;
+import io.minikafka.group.share.QueuedJobStatus;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import java.util.Optional;
@@ -50,17 +50,18 @@ public final class QueueMessages {
         .setWaitingAtMost(counts.isWaitingAtMost());
   }
 
-  public static Result<JobQuery> query(QueueServiceListJobsRequest request) {
+  public static Result<QueuedJobQuery> query(QueueServiceListJobsRequest request) {
     if (request.getState() == QueueJobState.UNRECOGNIZED) {
       return Result.refused(Refusal.invalid("state", "state is not a known state"));
     }
     QueueJobPosition at = request.getPosition();
     return Result.done(
-        new JobQuery(
+        new QueuedJobQuery(
             request.getGroup(),
             Optional.of(request.getState())
                 .filter(state -> state.getNumber() > 0)
-                .map(state -> JobStatus.State.valueOf(state.name().substring(STATE.length()))),
+                .map(
+                    state -> QueuedJobStatus.State.valueOf(state.name().substring(STATE.length()))),
             request.getKey(),
             Optional.of(
                     new Cursor(
@@ -70,7 +71,7 @@ public final class QueueMessages {
             request.getPageToken()));
   }
 
-  public static QueueServiceListJobsResponse page(JobPage page) {
+  public static QueueServiceListJobsResponse page(QueuedJobPage page) {
     return QueueServiceListJobsResponse.newBuilder()
         .addAllJobs(page.jobs().stream().map(QueueMessages::job).toList())
         .setNextPageToken(page.nextToken())
@@ -78,8 +79,8 @@ public final class QueueMessages {
         .build();
   }
 
-  private static QueueJob job(JobPage.Job job) {
-    JobStatus status = job.status();
+  private static QueueJob job(QueuedJobPage.Job job) {
+    QueuedJobStatus status = job.status();
     var message =
         QueueJob.newBuilder()
             .setPosition(

@@ -8,10 +8,10 @@ import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.admin.v1.ScheduleServiceListJobsRequest;
 import io.minikafka.admin.v1.ScheduleServiceListJobsResponse;
 import io.minikafka.broker.schedule.Position;
-import io.minikafka.broker.schedule.admin.JobPage;
-import io.minikafka.broker.schedule.admin.JobQuery;
 import io.minikafka.broker.schedule.admin.JobSelection;
-import io.minikafka.broker.schedule.admin.JobStatus;
+import io.minikafka.broker.schedule.admin.ScheduledJobPage;
+import io.minikafka.broker.schedule.admin.ScheduledJobQuery;
+import io.minikafka.broker.schedule.admin.ScheduledJobStatus;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import java.util.List;
@@ -21,13 +21,14 @@ import java.util.Optional;
 public final class ScheduleMessages {
   private ScheduleMessages() {}
 
-  public static Result<JobQuery> query(ScheduleServiceListJobsRequest request) {
+  public static Result<ScheduledJobQuery> query(ScheduleServiceListJobsRequest request) {
     RecordServiceSearchRequest search =
         request.getSearch().toBuilder().setTopic(request.getTopic()).clearFollow().build();
     Optional<Position> after =
         request.hasAfter() ? Optional.of(position(request.getAfter())) : Optional.empty();
     long beforeOffset = request.hasBeforeOffset() ? request.getBeforeOffset() : Long.MAX_VALUE;
-    return SearchRequests.parse(search).map(parsed -> new JobQuery(parsed, after, beforeOffset));
+    return SearchRequests.parse(search)
+        .map(parsed -> new ScheduledJobQuery(parsed, after, beforeOffset));
   }
 
   private static JobSelection keys(List<ByteString> keys) {
@@ -50,7 +51,7 @@ public final class ScheduleMessages {
     return new Position(version.getDueTimeMs(), version.getOffset());
   }
 
-  public static ScheduleServiceListJobsResponse page(JobPage page) {
+  public static ScheduleServiceListJobsResponse page(ScheduledJobPage page) {
     return ScheduleServiceListJobsResponse.newBuilder()
         .addAllJobs(page.jobs().stream().map(RecordMessages::record).toList())
         .setEndOffset(page.endOffset())
@@ -60,11 +61,11 @@ public final class ScheduleMessages {
         .build();
   }
 
-  public static List<io.minikafka.admin.v1.JobStatus> statuses(List<JobStatus> statuses) {
+  public static List<io.minikafka.admin.v1.JobStatus> statuses(List<ScheduledJobStatus> statuses) {
     return statuses.stream().map(ScheduleMessages::status).toList();
   }
 
-  private static io.minikafka.admin.v1.JobStatus status(JobStatus status) {
+  private static io.minikafka.admin.v1.JobStatus status(ScheduledJobStatus status) {
     var message =
         io.minikafka.admin.v1.JobStatus.newBuilder()
             .setState(JobState.valueOf("JOB_STATE_" + status.state().name()));

@@ -57,7 +57,7 @@ final class ConsumerHeartbeatHandler {
     } else {
       call.session()
           .<ConsumerResponse>ask(
-              ticket -> new GroupEvent.Kafka(ticket, request.groupId(), heartbeat(request, call)),
+              ticket -> new GroupEvent.Request(ticket, request.groupId(), heartbeat(request, call)),
               reply -> call.guard(() -> respond(request, reply, call)),
               result -> Reply.answer((ConsumerResponse) result));
     }

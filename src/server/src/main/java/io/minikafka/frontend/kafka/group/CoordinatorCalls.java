@@ -6,8 +6,8 @@ import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
 import io.minikafka.frontend.kafka.KafkaErrors;
 import io.minikafka.group.GroupEvent;
+import io.minikafka.group.GroupRequest;
 import io.minikafka.group.KafkaCommit;
-import io.minikafka.group.KafkaRequest;
 import io.minikafka.group.MemberIdentity;
 import io.minikafka.group.classic.ClassicRequest;
 import io.minikafka.group.result.GroupResult;
@@ -49,13 +49,13 @@ final class CoordinatorCalls {
   void send(
       KafkaCall call,
       String group,
-      KafkaRequest request,
+      GroupRequest request,
       Function<Errors, ApiMessage> onStatus,
       Function<GroupResult, ApiMessage> onResult) {
     Consumer<Reply<GroupResult>> respond = responder(call, group, request, onStatus, onResult);
     call.session()
         .<GroupResult>ask(
-            ticket -> new GroupEvent.Kafka(ticket, group, request),
+            ticket -> new GroupEvent.Request(ticket, group, request),
             reply -> call.guard(() -> respond.accept(reply)),
             Reply::answer);
   }
@@ -64,7 +64,7 @@ final class CoordinatorCalls {
   void sendAudited(
       KafkaCall call,
       String group,
-      KafkaRequest request,
+      GroupRequest request,
       BiFunction<AuditedRequests, LongFunction<GroupEvent>, CompletableFuture<Result<GroupResult>>>
           method,
       Function<Errors, ApiMessage> onStatus,
@@ -76,7 +76,7 @@ final class CoordinatorCalls {
     Consumer<Reply<GroupResult>> respond = responder(call, group, request, onStatus, onResult);
     call.session()
         .<GroupResult>await(
-            method.apply(audited, ticket -> new GroupEvent.Kafka(ticket, group, request)),
+            method.apply(audited, ticket -> new GroupEvent.Request(ticket, group, request)),
             reply -> call.guard(() -> respond.accept(reply)),
             Reply::answer);
   }
@@ -84,7 +84,7 @@ final class CoordinatorCalls {
   private Consumer<Reply<GroupResult>> responder(
       KafkaCall call,
       String group,
-      KafkaRequest request,
+      GroupRequest request,
       Function<Errors, ApiMessage> onStatus,
       Function<GroupResult, ApiMessage> onResult) {
     return reply -> {
@@ -104,7 +104,7 @@ final class CoordinatorCalls {
   }
 
   /** These responses carry no message, so only the log can name the limit. */
-  private Errors limitError(String group, KafkaRequest request, String message) {
+  private Errors limitError(String group, GroupRequest request, String message) {
     if (warnings.tryAcquire(broker.data().timers().nanoTime())) {
       LOG.log(
           Level.WARNING,

@@ -88,7 +88,7 @@ final class OffsetFetchHandler {
     call.session()
         .<GroupResult.Offsets>ask(
             ticket ->
-                new GroupEvent.Kafka(
+                new GroupEvent.Request(
                     ticket, request.groupId(), new KafkaOffsetFetch(List.copyOf(wanted.keySet()))),
             done::complete,
             result -> Reply.answer((GroupResult.Offsets) result));

@@ -57,7 +57,7 @@ record ShareMembersHandler(KafkaBroker broker) {
               request.subscribedTopicNames());
       call.session()
           .<ShareResponse>ask(
-              ticket -> new GroupEvent.Kafka(ticket, request.groupId(), beat),
+              ticket -> new GroupEvent.Request(ticket, request.groupId(), beat),
               reply -> call.guard(() -> respond(request, reply, call)),
               result -> Reply.answer((ShareResponse) result));
     }

@@ -88,7 +88,7 @@ record ShareOffsetWriteHandler(KafkaBroker broker) {
     return broker
         .data()
         .coordinator()
-        .ask(ticket -> new GroupEvent.Kafka(ticket, group, new ShareRequest.Create()))
+        .ask(ticket -> new GroupEvent.Request(ticket, group, new ShareRequest.Create()))
         .thenApply(result -> result.flatMap(ShareOffsetWriteHandler::created))
         .thenCompose(
             result -> result.compose(_ -> resets.plan(call.access(), group, List.of(), target)))

@@ -189,7 +189,7 @@ class ShareConsumerTest {
         broker
             .data()
             .coordinator()
-            .ask(ticket -> new GroupEvent.Kafka(ticket, "g", request))
+            .ask(ticket -> new GroupEvent.Request(ticket, "g", request))
             .get());
   }
 
