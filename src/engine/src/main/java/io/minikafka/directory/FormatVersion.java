@@ -34,7 +34,7 @@ public final class FormatVersion {
     return switch (version) {
       case BASELINE -> "0.6.0";
       case SCHEDULES -> "0.11.0";
-      case QUEUES -> "1.0.0";
+      case QUEUES -> "0.13.0";
       default -> throw new IllegalArgumentException("no release for format " + version);
     };
   }

@@ -415,7 +415,7 @@ class TopicSettingsTest {
   /** A release cannot open a catalog that has its version and a name that it does not know. */
   @Test
   void newConfigNeedsAnUnreleasedFormatVersion() {
-    Map<Integer, Integer> released = Map.of(6, 45, 7, 1);
+    Map<Integer, Integer> released = Map.of(6, 45, 7, 1, 8, 0);
     List<Integer> versions =
         Arrays.stream(SettingKey.values()).map(SettingKey::formatVersion).toList();
     released.forEach((version, configs) ->

@@ -24,11 +24,7 @@ class ProtoBreakingTest {
   private static final Path TOPICS = Path.of("minikafka/admin/v1/topic_service.proto");
 
   /** Each has an upgrade step in the changelog. Empty this after a release. */
-  private static final String INTENDED_BREAKS =
-      """
-      Previously present field "6" with name "supports_filter" on message "RecordServiceSearchResponse" was deleted.
-      Previously present field "5" with name "edited" on message "SchemaServiceEncodeResponse" was deleted.
-      """;
+  private static final String INTENDED_BREAKS = "";
 
   @TempDir Path temp;
 

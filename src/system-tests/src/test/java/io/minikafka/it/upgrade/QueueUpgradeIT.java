@@ -1,7 +1,6 @@
 package io.minikafka.it.upgrade;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.it.cluster.Node;
@@ -72,21 +71,21 @@ class QueueUpgradeIT {
 
   @Test
   void singleBroker() throws Exception {
-    upgradeGoBackAndFinalize(Setup.SINGLE);
+    upgradeAndGoBack(Setup.SINGLE);
   }
 
   @Test
   void clusterOnABucket() throws Exception {
-    upgradeGoBackAndFinalize(Setup.CLUSTER_ON_BUCKET);
+    upgradeAndGoBack(Setup.CLUSTER_ON_BUCKET);
   }
 
   @Test
   void clusterWithStorageNodes() throws Exception {
-    upgradeGoBackAndFinalize(Setup.CLUSTER_WITH_STORAGE_NODES);
+    upgradeAndGoBack(Setup.CLUSTER_WITH_STORAGE_NODES);
   }
 
   @Test
-  void purgeKeepsTheWayBackAndAPauseSurvivesAFailover() throws Exception {
+  void purgeAndPauseKeepTheWayBack() throws Exception {
     deployment.start(Setup.CLUSTER_ON_BUCKET, previous);
     worker = deployment.newWorker();
     deployment.run("topic create jobs");
@@ -97,54 +96,36 @@ class QueueUpgradeIT {
     deployment.run("group purge workers --yes");
     states.replaceAll((_, _) -> State.FINISHED);
     deployment.replaceBrokers(previous);
-    // The previous release may retry the job that was running, but not the one that was waiting.
-    Optional<Job> retried = worker.next(Duration.ZERO);
-    if (retried.isPresent()) {
-      assertEquals("job0", retried.get().value());
-      settle(retried.get(), "accept", State.FINISHED);
-    }
     finishWaitingJobs();
 
     deployment.replaceBrokers(Node.launcher());
-    deployment.run("upgrade finalize --yes");
     deployment.run("group pause workers");
     send();
     deployment.killLeader();
+    assertEquals(Optional.empty(), worker.next(Duration.ZERO));
+    deployment.replaceBrokers(previous);
     assertEquals(Optional.empty(), worker.next(Duration.ZERO));
     deployment.run("group resume workers");
     finishWaitingJobs();
   }
 
   @Test
-  void controlsErrorTextsAndManyFailuresKeepTheWayBack() throws Exception {
+  void errorTextsAndManyFailuresKeepTheWayBack() throws Exception {
     deployment.start(Setup.SINGLE, previous);
     worker = deployment.newWorker();
     deployment.run("topic create jobs");
     settle(sendAndTake(), "accept", State.FINISHED);
     deployment.replaceBrokers(Node.launcher());
-    for (String command :
-        List.of(
-            "group pause workers",
-            "group alter workers --config share.ordered=true",
-            "group alter workers --config share.max.deliveries.per.second=5")) {
-      assertContains("upgrade finalize", deployment.runRefused(command));
-    }
     failScatteredJobs();
-    assertFalse(deployment.run("group jobs workers --max 1").contains("no mailbox"));
-    String counts = deployment.run("group describe workers");
 
     deployment.replaceBrokers(previous);
-    assertContains("rejected", deployment.run("group dead-letters workers"));
-    finishWaitingJobs();
+    assertEquals(SCATTERED_FAILURES, failedCount(deployment.run("group describe workers")));
+    assertContains("no mailbox", deployment.run("group jobs workers --max 1"));
+    failScatteredJobs();
 
     deployment.replaceBrokers(Node.launcher());
-    assertEquals(failedCount(counts), failedCount(deployment.run("group describe workers")));
-    deployment.run("upgrade finalize --yes");
-    failScatteredJobs();
-    deployment.killLeader();
-    long failed = failedCount(counts) + SCATTERED_FAILURES;
+    long failed = 2 * SCATTERED_FAILURES;
     assertEquals(failed, failedCount(deployment.run("group describe workers")));
-    assertContains("no mailbox", deployment.run("group jobs workers --max 1"));
     assertContains(
         "\"purgedJobs\":" + failed,
         deployment.run("group purge workers --failed --yes --output json"));
@@ -166,7 +147,7 @@ class QueueUpgradeIT {
     assertTrue(output.contains(expected), output);
   }
 
-  private void upgradeGoBackAndFinalize(Setup setup) throws Exception {
+  private void upgradeAndGoBack(Setup setup) throws Exception {
     // The test makes 2,000 requests in a row, and each waits for the next PUT.
     deployment.start(setup, previous, "-Dminikafka.cluster.write-interval-ms=10");
     worker = deployment.newWorker();
@@ -178,7 +159,6 @@ class QueueUpgradeIT {
 
     replaceBrokers(Node.launcher());
     addJobsInEveryState();
-    assertFormat("7 of 8");
 
     replaceBrokers(previous);
     finishEveryJob();
@@ -187,32 +167,8 @@ class QueueUpgradeIT {
 
     replaceBrokers(Node.launcher());
     addJobsInEveryState();
-    deployment.run("upgrade finalize --yes");
-    assertFormat("8 of 8");
-    // A lock from before the finalization is stored with its next renewal.
-    settleRunningJobs("renew", 204);
-    addJobsInEveryState();
     deployment.killLeader();
-    settleRunningJobs("renew", 204);
-
-    assertPreviousReleaseRefuses(setup);
-    finishWaitingJobs();
-    settleRunningJobs("accept", 204);
-    endRunningJobs(State.FINISHED);
     finishEveryJob();
-  }
-
-  private void assertPreviousReleaseRefuses(Setup setup) throws Exception {
-    Node broker = deployment.stopBrokers().useLauncher(previous).start();
-    if (setup == Setup.SINGLE) {
-      broker.assertRefused(1, "has version 8, this broker knows version 7");
-    } else {
-      broker.awaitOutput("cannot take over: the cluster has directory format 8");
-      assertEquals(143, broker.terminate());
-      assertFalse(broker.output().contains(" serves: "), broker.output());
-    }
-    broker.useLauncher(Node.launcher());
-    deployment.awaitAllBrokers();
   }
 
   private void addJobsInEveryState() throws Exception {
@@ -228,11 +184,12 @@ class QueueUpgradeIT {
     }
   }
 
-  /** Until the upgrade is finalized, a restart ends the locks, and their jobs run again. */
+  /** Locks are stored, so running jobs stay with their worker. */
   private void replaceBrokers(String launcher) throws Exception {
     deployment.replaceBrokers(launcher);
-    settleRunningJobs("accept", 410);
-    endRunningJobs(State.WAITING);
+    for (Job job : running) {
+      settle(job, "renew", State.RUNNING);
+    }
   }
 
   private void finishWaitingJobs() throws Exception {
@@ -244,6 +201,10 @@ class QueueUpgradeIT {
 
   private void finishEveryJob() throws Exception {
     finishWaitingJobs();
+    for (Job job : running) {
+      settle(job, "accept", State.FINISHED);
+    }
+    running.clear();
     setRetryDelay("0");
     states.replaceAll((_, state) -> state == State.RETRYING ? State.WAITING : state);
     finishWaitingJobs();
@@ -284,22 +245,7 @@ class QueueUpgradeIT {
     states.put(job.value(), next);
   }
 
-  private void settleRunningJobs(String action, int status) throws Exception {
-    for (Job job : running) {
-      assertEquals(status, worker.settle(job, action), () -> action + " " + job);
-    }
-  }
-
-  private void endRunningJobs(State next) {
-    running.forEach(job -> states.put(job.value(), next));
-    running.clear();
-  }
-
   private void setRetryDelay(String delay) throws Exception {
     deployment.run("group alter workers --config share.retry.backoff.ms=" + delay);
-  }
-
-  private void assertFormat(String format) throws Exception {
-    assertContains(format, deployment.run("upgrade status"));
   }
 }

@@ -40,7 +40,8 @@ class StoredStorageNodesIT {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0"
+        "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0",
+        "0.13.0"
       })
   void serveEveryRecordAndBecomeHealthy(String release) throws Exception {
     String fixture = "src/test-data/storage-node-formats/%s.tar.gz".formatted(release);
