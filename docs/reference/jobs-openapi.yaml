@@ -230,7 +230,7 @@ paths:
               properties:
                 accept: {type: array, items: {type: string}}
                 renew: {type: array, items: {type: string}}
-                return: {type: array, items: {type: string}}
+                return: {type: array, items: {$ref: "#/components/schemas/Return"}}
                 release: {type: array, items: {$ref: "#/components/schemas/Failure"}}
                 reject: {type: array, items: {$ref: "#/components/schemas/Failure"}}
       responses:
@@ -240,14 +240,14 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [jobs, gone]
+                required: [jobs, gone, lockMs]
                 properties:
                   jobs: {type: array, items: {$ref: "#/components/schemas/Job"}}
                   gone:
                     description: The receipts that would get 410 alone. After a retry, the first try may have settled them.
                     type: array
                     items: {type: string}
-                  lockMs: {description: The duration of the jobs' locks. Absent without jobs., type: integer}
+                  lockMs: {description: The group's current lock duration., type: integer}
         "400": {$ref: "#/components/responses/Invalid"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -324,7 +324,12 @@ paths:
       parameters:
         - $ref: "#/components/parameters/receipt"
       responses:
-        "204": {$ref: "#/components/responses/Changed"}
+        "204":
+          description: The lock is renewed.
+          headers:
+            Minikafka-Lock-Ms:
+              description: The group's current lock duration. The lock lasts at least this long.
+              schema: {type: integer}
         "400": {$ref: "#/components/responses/Invalid"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -339,9 +344,13 @@ paths:
   /v1/receipts/{receipt}/return:
     post:
       operationId: return
-      summary: Hand the job back at once, without using an attempt
+      summary: Hand the job back, without using an attempt
       parameters:
         - $ref: "#/components/parameters/receipt"
+        - name: delay
+          in: query
+          description: How long the job waits before its next delivery, at most 24h.
+          schema: {type: string, default: 0s, examples: [30s]}
       responses:
         "204": {$ref: "#/components/responses/Changed"}
         "400": {$ref: "#/components/responses/Invalid"}
@@ -553,6 +562,14 @@ components:
       properties:
         receipt: {type: string}
         error: {description: Why the job failed. The broker keeps the first 1 KiB., type: [string, "null"]}
+    Return:
+      description: A receipt, alone or with a delay.
+      type: [object, string]
+      required: [receipt]
+      additionalProperties: false
+      properties:
+        receipt: {type: string}
+        delayMs: {description: How long the job waits before its next delivery., type: [integer, "null"], minimum: 0, maximum: 86400000}
   responses:
     Changed:
       description: This request has changed this attempt.

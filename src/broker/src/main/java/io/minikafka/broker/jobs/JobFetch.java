@@ -79,7 +79,7 @@ final class JobFetch<H> implements ShareFetch.TokenWorker {
   private final Map<PartitionId, List<Found<H>>> read = new HashMap<>();
 
   /** The receipts that are gone. Null until the coordinator has applied the settlements. */
-  private @Nullable Result<List<Receipt>> settled;
+  private @Nullable Result<Settlements.Outcome> settled;
 
   private @Nullable ShareFetch fetch;
   private boolean abandoned;
@@ -100,7 +100,7 @@ final class JobFetch<H> implements ShareFetch.TokenWorker {
     this.topic = request.topic();
     this.request = request;
     this.settlements = new Settlements(sessions, group, request.settlements());
-    this.settled = settles() ? null : Result.done(List.of());
+    this.settled = settles() ? null : Result.done(new Settlements.Outcome(List.of(), 0));
     String member = "http:" + session.caller().principal() + ":" + topic;
     this.share = session.shares().open(group, Worker.withToken(member, token));
     this.token = token;
@@ -186,6 +186,10 @@ final class JobFetch<H> implements ShareFetch.TokenWorker {
     if (!failed.isEmpty()) {
       partitions = partitions.stream().filter(id -> !failed.containsKey(id)).toList();
     }
+    if (request.maxJobs() == 0) {
+      // Only the coordinator knows the lock duration, so it is asked even without settlements.
+      settled = null;
+    }
     if (partitions.isEmpty() || request.maxJobs() == 0) {
       finishWithoutJob(failed.values().stream().findFirst());
       return;
@@ -248,19 +252,22 @@ final class JobFetch<H> implements ShareFetch.TokenWorker {
 
   private void onReply(Reply<ShareFetch.Response> reply) {
     if (!(reply instanceof Reply.Answer<ShareFetch.Response>(var response))) {
-      finish(reply.map(_ -> Jobs.none(List.of())));
+      finish(reply.map(_ -> Jobs.none(new Settlements.Outcome(List.of(), 0))));
     } else if (settled == null) {
       // The coordinator has failed, and may or may not have applied the settlements.
       finish(Reply.failure(response.fetchErrors().values().stream().findAny().orElse(UNSETTLED)));
     } else if (!response.deliveries().isEmpty()) {
       deliver(Objects.requireNonNull(fetch), response, settled);
     } else if (!finished) {
+      if (response.lockMs() > 0) {
+        settled = settled.map(done -> new Settlements.Outcome(done.gone(), response.lockMs()));
+      }
       fetchAgain(Objects.requireNonNull(fetch), response.fetchErrors());
     }
   }
 
   private void deliver(
-      ShareFetch source, ShareFetch.Response response, Result<List<Receipt>> gone) {
+      ShareFetch source, ShareFetch.Response response, Result<Settlements.Outcome> gone) {
     List<Job<H>> jobs = new ArrayList<>();
     response
         .deliveries()
@@ -280,8 +287,8 @@ final class JobFetch<H> implements ShareFetch.TokenWorker {
     // The coordinator takes no job after a refused settlement.
     finish(
         Reply.of(
-            gone.map(
-                list -> new Jobs<>(jobs, entries, response.lockMs(), list, source::giveBack))));
+            gone.map(list ->
+                new Jobs<>(jobs, entries, response.lockMs(), list.gone(), source::giveBack))));
   }
 
   private void fetchAgain(ShareFetch previous, Map<PartitionId, Refusal> errors) {

@@ -75,9 +75,9 @@ public final class JobQueues {
 
   /**
    * Applies a settlement of any group and topic, durably. The refusal is NOT_OWNER if its attempt
-   * is over. The future completes on any thread.
+   * is over. The future completes on any thread, with the group's lock duration.
    */
-  public CompletableFuture<Result<Receipt>> settle(Caller caller, Settlement settlement) {
+  public CompletableFuture<Result<Integer>> settle(Caller caller, Settlement settlement) {
     Receipt receipt = settlement.receipt();
     Access access = data.security().access(caller);
     Optional<String> topic = data.topics().nameOf(receipt.partition().topicId());
@@ -99,7 +99,8 @@ public final class JobQueues {
         .apply()
         .whenComplete((_, _) -> sessions.jobErrors().release(errorChars))
         .thenApply(result ->
-            result.flatMap(gone -> gone.isEmpty() ? Result.done(receipt) : Result.refused(STALE)));
+            result.flatMap(done ->
+                done.gone().isEmpty() ? Result.done(done.lockMs()) : Result.refused(STALE)));
   }
 
   /** A session of one request has no further requests to slow down. */

@@ -7,15 +7,15 @@ import java.util.List;
  * The result of a {@link JobRequest}. Its receiver must {@link #release} it.
  *
  * @param entries hold the jobs' bytes
- * @param lockMs how long the jobs stay locked
+ * @param lockMs the group's current lock duration
  * @param gone the settlements' receipts whose attempts were already over
  * @param giveBack unlocks jobs that will not be sent, so that their attempts do not count. Run it
  *     on the request's thread.
  */
 public record Jobs<H>(
     List<Job<H>> taken, List<Blob> entries, int lockMs, List<Receipt> gone, Runnable giveBack) {
-  static <H> Jobs<H> none(List<Receipt> gone) {
-    return new Jobs<>(List.of(), List.of(), 0, gone, () -> {});
+  static <H> Jobs<H> none(Settlements.Outcome settled) {
+    return new Jobs<>(List.of(), List.of(), settled.lockMs(), settled.gone(), () -> {});
   }
 
   /** Frees the jobs' bytes. Call it once. */

@@ -7,14 +7,19 @@ import io.minikafka.group.share.ShareRequest;
  * What a worker does with one attempt.
  *
  * @param error why it releases or rejects the job; may be empty
+ * @param delayMs how long a returned job is snoozed; 0 for any other action
  */
-public record Settlement(Receipt receipt, Action action, String error) {
+public record Settlement(Receipt receipt, Action action, String error, long delayMs) {
+  public Settlement(Receipt receipt, Action action, String error) {
+    this(receipt, action, error, 0);
+  }
+
   Settlement withoutError() {
-    return new Settlement(receipt, action, "");
+    return new Settlement(receipt, action, "", delayMs);
   }
 
   ShareRequest.Settlement toRequest() {
     return new ShareRequest.Settlement(
-        receipt.partition(), receipt.offset(), receipt.token(), action);
+        receipt.partition(), receipt.offset(), receipt.token(), action, delayMs);
   }
 }

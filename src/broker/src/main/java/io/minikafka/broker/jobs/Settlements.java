@@ -12,12 +12,14 @@ import java.util.concurrent.CompletableFuture;
 
 /** The settlements of one authorized request, on their way through the coordinator. Any thread. */
 record Settlements(DataSessions sessions, String group, List<Settlement> all) {
+  record Outcome(List<Receipt> gone, int lockMs) {}
+
   ShareRequest.Settle toEvent(Optional<ShareRequest.JoinAndFetch> take) {
     return new ShareRequest.Settle(all.stream().map(Settlement::toRequest).toList(), take);
   }
 
   /** Applies them without taking jobs; see {@link #onSettled}. */
-  CompletableFuture<Result<List<Receipt>>> apply() {
+  CompletableFuture<Result<Outcome>> apply() {
     return sessions
         .data()
         .coordinator()
@@ -26,7 +28,7 @@ record Settlements(DataSessions sessions, String group, List<Settlement> all) {
   }
 
   /** Keeps the error texts of those that succeeded, and returns the receipts of the others. */
-  Result<List<Receipt>> onSettled(Settled settled) {
+  Result<Outcome> onSettled(Settled settled) {
     List<Receipt> gone = new ArrayList<>();
     for (int i = 0; i < all.size(); i++) {
       Receipt receipt = all.get(i).receipt();
@@ -40,7 +42,7 @@ record Settlements(DataSessions sessions, String group, List<Settlement> all) {
     }
     return settled
         .refusal()
-        .map(why -> Result.<List<Receipt>>refused(why.error(), why.message()))
-        .orElse(Result.done(gone));
+        .map(why -> Result.<Outcome>refused(why.error(), why.message()))
+        .orElse(Result.done(new Outcome(gone, settled.lockMs())));
   }
 }

@@ -37,12 +37,17 @@ final class SettleRules {
     this.attempts = new ArrayList<>(Collections.nCopies(settlements.size(), 0));
   }
 
-  static Settled apply(EventContext context, Optional<ShareGroup> group, Settle request) {
+  static Settled apply(
+      EventContext context, String name, Optional<ShareGroup> group, Settle request) {
     List<Settlement> all = request.settlements();
     return group
         .map(found -> new SettleRules(context, found, all).settleAndTake(request))
         .orElseGet(() ->
-            new Settled(Collections.nCopies(all.size(), 0), Optional.empty(), Optional.empty()));
+            new Settled(
+                Collections.nCopies(all.size(), 0),
+                Optional.empty(),
+                Optional.empty(),
+                context.table.config(name).shareLockMs()));
   }
 
   private Settled settleAndTake(Settle request) {
@@ -59,7 +64,8 @@ final class SettleRules {
         request
             .take()
             .filter(take -> refusal.isEmpty() && join.join(take.topic(), take.fetch()).isEmpty())
-            .map(take -> delivery.take(take.fetch())));
+            .map(take -> delivery.take(take.fetch())),
+        context.table.config(group.name).shareLockMs());
   }
 
   private void settlePartition(PartitionId id, List<Integer> indexes) {
@@ -110,7 +116,7 @@ final class SettleRules {
     }
     Worker holder = job.lock().worker();
     group.onActivity(holder, context.nowMs);
-    var change = new Acknowledgement(one.offset(), one.offset() + 1, one.action());
+    var change = new Acknowledgement(one.offset(), one.offset() + 1, one.action(), one.delayMs());
     return copy.acknowledge(List.of(change), delivery.lock(holder, SendState.SENT)).isEmpty()
         ? job.attempts()
         : 0;

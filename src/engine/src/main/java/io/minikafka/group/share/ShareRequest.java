@@ -62,9 +62,18 @@ public sealed interface ShareRequest extends GroupRequest {
   record Settle(List<Settlement> settlements, Optional<JoinAndFetch> take)
       implements ShareRequest {}
 
-  /** Acknowledges one offset, if the worker with this token has it locked. */
+  /**
+   * Acknowledges one offset, if the worker with this token has it locked.
+   *
+   * @param delayMs see {@link Acknowledgement#delayMs}
+   */
   record Settlement(
-      PartitionId partition, long offset, UUID token, Acknowledgement.Action action) {}
+      PartitionId partition, long offset, UUID token, Acknowledgement.Action action, long delayMs) {
+    public Settlement(
+        PartitionId partition, long offset, UUID token, Acknowledgement.Action action) {
+      this(partition, offset, token, action, 0);
+    }
+  }
 
   /**
    * What a fetch wants to acquire.
@@ -172,7 +181,8 @@ public sealed interface ShareRequest extends GroupRequest {
               .ifPresentOrElse(
                   refused -> context.answer(ticket, refused),
                   () -> fetch.handle(context, ticket, group));
-      case Settle settle -> context.answer(ticket, SettleRules.apply(context, found, settle));
+      case Settle settle ->
+          context.answer(ticket, SettleRules.apply(context, group, found, settle));
       case Adjust adjust ->
           context.answer(
               ticket,

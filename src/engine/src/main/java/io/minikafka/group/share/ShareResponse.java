@@ -37,9 +37,13 @@ public sealed interface ShareResponse extends GroupResult.ProtocolResult {
    * @param attempts for each settlement, the attempt that it has changed. It is 0 if the lock had
    *     ended, or if the settlement was refused.
    * @param refusal NOT_POSSIBLE if the group does not allow an action, or LIMIT_REACHED
+   * @param lockMs the group's current lock duration
    */
   record Settled(
-      List<Integer> attempts, Optional<GroupResult.Refused> refusal, Optional<Fetched> taken)
+      List<Integer> attempts,
+      Optional<GroupResult.Refused> refusal,
+      Optional<Fetched> taken,
+      int lockMs)
       implements ShareResponse {}
 
   /** The offsets that were acquired to complete a batch. */

@@ -18,7 +18,7 @@ enum JobRoute {
   RELEASE("/v1/receipts/{receipt}/release"),
   REJECT("/v1/receipts/{receipt}/reject"),
   RENEW("/v1/receipts/{receipt}/renew"),
-  RETURN("/v1/receipts/{receipt}/return"),
+  RETURN("/v1/receipts/{receipt}/return", "delay"),
   COUNTS("/v1/groups/{group}"),
   JOBS("/v1/groups/{group}/jobs", "state", "key", "cursor");
 

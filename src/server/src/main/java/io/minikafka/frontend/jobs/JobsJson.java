@@ -69,7 +69,7 @@ final class JobsJson implements ResponseWriter.Body {
         () -> each(jobs.taken().iterator(), this::job),
         () -> write("],\"gone\":["),
         () -> each(jobs.gone().iterator(), this::receipt),
-        () -> write(jobs.taken().isEmpty() ? "]}" : "],\"lockMs\":" + jobs.lockMs() + "}"));
+        () -> write("],\"lockMs\":" + jobs.lockMs() + "}"));
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.minikafka.broker.jobs.Receipt;
 import io.minikafka.broker.jobs.Settlement;
 import io.minikafka.broker.queue.JobErrors;
 import io.minikafka.broker.records.scan.RawRecord;
+import io.minikafka.group.share.Acknowledgement;
 import io.minikafka.group.share.Acknowledgement.Action;
 import io.minikafka.record.Header;
 import io.minikafka.record.Utf8;
@@ -203,31 +204,50 @@ final class JobsReader extends RecordJsonReader {
       expect(JsonToken.START_ARRAY, field + " must be an array");
       while (json.nextToken() != JsonToken.END_ARRAY) {
         checkCount(settlements, "receipts");
-        boolean isFailure = action == Action.RELEASE || action == Action.REJECT;
+        boolean hasDetails = action != Action.FINISH && action != Action.RENEW;
         settlements.add(
-            isFailure && json.hasToken(JsonToken.START_OBJECT)
-                ? readFailure(action)
+            hasDetails && json.hasToken(JsonToken.START_OBJECT)
+                ? readDetails(action)
                 : new Settlement(readReceipt(), action, ""));
       }
     }
   }
 
-  private Settlement readFailure(Action action) throws IOException {
+  private Settlement readDetails(Action action) throws IOException {
     Receipt receipt = null;
     String error = "";
+    long delayMs = 0;
+    String detail = action == Action.RETURN ? "delayMs" : "error";
     for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
       boolean isNull = json.nextToken() == JsonToken.VALUE_NULL;
-      switch (field) {
-        case "receipt" -> receipt = readReceipt();
-        case "error" -> error = isNull ? "" : readString("error");
-        default -> throw unknown(field, "receipt or error");
+      if (field.equals("receipt")) {
+        receipt = readReceipt();
+      } else if (!field.equals(detail)) {
+        throw unknown(field, "receipt or " + detail);
+      } else if (action == Action.RETURN) {
+        delayMs = isNull ? 0 : readDelayMs();
+      } else {
+        error = isNull ? "" : readString("error");
       }
     }
     if (receipt == null) {
       throw invalid("missing field 'receipt'");
     }
     return new Settlement(
-        receipt, action, error.substring(0, Math.min(error.length(), JobErrors.MAX_TEXT_BYTES)));
+        receipt,
+        action,
+        error.substring(0, Math.min(error.length(), JobErrors.MAX_TEXT_BYTES)),
+        delayMs);
+  }
+
+  private long readDelayMs() throws IOException {
+    double delayMs = json.hasToken(JsonToken.VALUE_NUMBER_INT) ? json.getDoubleValue() : -1;
+    if (delayMs < 0 || delayMs > Acknowledgement.MAX_DELAY_MS) {
+      throw invalid(
+          "delayMs must be a whole number from 0 to %d (24 hours)"
+              .formatted(Acknowledgement.MAX_DELAY_MS));
+    }
+    return (long) delayMs;
   }
 
   private Receipt readReceipt() throws IOException {

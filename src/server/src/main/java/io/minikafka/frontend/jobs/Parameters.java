@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.minikafka.codec.Bytes;
 import io.minikafka.record.Header;
 import io.minikafka.result.Echo;
+import io.minikafka.text.Units;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +40,19 @@ final class Parameters {
   /** Refuses a repeated parameter. */
   Optional<String> text(String name) {
     return bytes(name).map(Parameters::utf8);
+  }
+
+  /** Refuses a repeated parameter, and a duration that has no unit or exceeds {@code max}. */
+  Optional<Duration> duration(String name, String max) {
+    Duration limit = Units.duration(max).orElseThrow();
+    return text(name)
+        .map(text ->
+            Units.duration(text.equals("0") ? "0s" : text)
+                .filter(duration -> duration.compareTo(limit) <= 0)
+                .orElseThrow(() ->
+                    JobError.badRequest(
+                        "'%s' must be a duration with a unit, from 0s to %s, not '%s'"
+                            .formatted(name, max, Echo.of(text)))));
   }
 
   List<String> texts(String name) {

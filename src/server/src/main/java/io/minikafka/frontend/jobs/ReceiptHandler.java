@@ -8,6 +8,7 @@ import io.minikafka.broker.queue.JobErrors;
 import io.minikafka.group.share.Acknowledgement;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Accepts, releases, rejects, renews or returns the attempt that a receipt names. */
@@ -17,6 +18,9 @@ final class ReceiptHandler {
 
   /** Includes the rest of a last character, which {@link JobErrors} then leaves out whole. */
   private static final int TEXT_BYTES = JobErrors.MAX_TEXT_BYTES + 3;
+
+  private static final String MAX_DELAY =
+      Duration.ofMillis(Acknowledgement.MAX_DELAY_MS).toHours() + "h";
 
   private ReceiptHandler() {}
 
@@ -30,7 +34,8 @@ final class ReceiptHandler {
     if (call.route().readsBody()) {
       call.await(readText(call), text -> settle(call, new Settlement(receipt, action, text)));
     } else {
-      settle(call, new Settlement(receipt, action, ""));
+      Duration delay = call.parameters().duration("delay", MAX_DELAY).orElse(Duration.ZERO);
+      settle(call, new Settlement(receipt, action, "", delay.toMillis()));
     }
   }
 
@@ -58,7 +63,10 @@ final class ReceiptHandler {
     call.await(
         call.queues().settle(call.caller(), settlement),
         result -> {
-          var _ = JobError.orThrow(result);
+          int lockMs = JobError.orThrow(result);
+          if (call.route() == JobRoute.RENEW) {
+            call.response().putHeader(JobHeaders.LOCK_MS, Integer.toString(lockMs));
+          }
           call.response().setStatusCode(204).end();
         });
   }

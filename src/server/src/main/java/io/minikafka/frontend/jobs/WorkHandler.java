@@ -16,7 +16,6 @@ import io.minikafka.record.RecordView;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
 import io.minikafka.result.Refusal;
-import io.minikafka.text.Units;
 import io.vertx.core.MultiMap;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +33,7 @@ import java.util.regex.Pattern;
  */
 final class WorkHandler {
   private static final Duration DEFAULT_WAIT = Duration.ofSeconds(20);
-  private static final Duration MAX_WAIT = Duration.ofSeconds(60);
+  private static final String MAX_WAIT = "60s";
   private static final Pattern DIGITS = Pattern.compile("\\d{1,9}");
 
   private final int maxWaiting;
@@ -149,20 +148,7 @@ final class WorkHandler {
   }
 
   private static long waitMs(JobCall call) {
-    return call.parameters()
-        .text("wait")
-        .map(WorkHandler::parseWait)
-        .orElse(DEFAULT_WAIT)
-        .toMillis();
-  }
-
-  private static Duration parseWait(String text) {
-    return Units.duration(text.equals("0") ? "0s" : text)
-        .filter(wait -> wait.compareTo(MAX_WAIT) <= 0)
-        .orElseThrow(() ->
-            JobError.badRequest(
-                "'wait' must be a duration with a unit, from 0s to %ds, not '%s'"
-                    .formatted(MAX_WAIT.toSeconds(), Echo.of(text))));
+    return call.parameters().duration("wait", MAX_WAIT).orElse(DEFAULT_WAIT).toMillis();
   }
 
   private static boolean startWaiting(JobCall call, JobPlaces.Place place) {

@@ -30,7 +30,7 @@ class BatchSecurityTest {
   private static final String[] ALL = {"allow shop all topic *", "allow shop all group *"};
   private static final String GROUP = "allow shop read group mailers";
   private static final String TOPIC = "allow shop read topic mails";
-  private static final String SETTLED = "{\"jobs\":[],\"gone\":[]}";
+  private static final String SETTLED = "{\"jobs\":[],\"gone\":[],\"lockMs\":30000}";
 
   private EmbeddedBroker broker;
   private JobServer server;

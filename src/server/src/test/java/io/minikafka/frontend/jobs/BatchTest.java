@@ -340,11 +340,44 @@ class BatchTest {
       JsonObject taken = work(1, "");
       assertError(429, "quota", server.post(workPath(), "{}"));
       assertEquals(
-          "{\"jobs\":[],\"gone\":[]}",
+          "{\"jobs\":[],\"gone\":[],\"lockMs\":30000}",
           work(3, JsonObject.of("accept", receipts(taken)).encode()).encode());
     } finally {
       limitFetchRate(1L << 40);
     }
+  }
+
+  @Test
+  void everyResponseOfWorkAndRenewHasTheLockDuration() {
+    assertEquals(30_000, work(0, "").getInteger("lockMs"));
+    assertEquals(30_000, work(1, "").getInteger("lockMs"));
+    ok(send("{\"value\":\"a\"}"));
+    List<String> receipts = receipts(work(1, ""));
+    for (int max = 0; max < 2; max++) {
+      assertEquals(
+          30_000, work(max, JsonObject.of("renew", receipts).encode()).getInteger("lockMs"));
+    }
+    var renewed = server.post("/v1/receipts/" + receipts.getFirst() + "/renew", "");
+    assertEquals(204, renewed.statusCode());
+    assertEquals("30000", HttpWorker.header(renewed, JobHeaders.LOCK_MS));
+  }
+
+  @Test
+  void refusesABadDelayAndKeepsTheLock() {
+    ok(send("{\"value\":\"a\"}"));
+    String receipt = receipts(work(1, "")).getFirst();
+    String path = "/v1/receipts/" + receipt;
+    for (String delay : List.of("25h", "86400001ms", "30", "-1s", "soon", "")) {
+      assertError(400, "from 0s to 24h", server.post(path + "/return?delay=" + delay, ""));
+    }
+    String body = "{\"%s\":[{\"receipt\":\"" + receipt + "\",\"delayMs\":%s}]}";
+    for (String delay : List.of("86400001", "-1", "1.5", "\"30s\"", "9".repeat(30))) {
+      assertError(400, "0 to 86400000", server.post(workPath(), body.formatted("return", delay)));
+    }
+    assertError(400, "Unknown parameter", server.post(path + "/release?delay=1s", ""));
+    assertError(400, "unknown field", server.post(workPath(), body.formatted("release", 1)));
+
+    assertEquals(List.of("a#1"), names(work(1, body.formatted("return", 0))));
   }
 
   @Test

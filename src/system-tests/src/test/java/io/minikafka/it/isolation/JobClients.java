@@ -77,7 +77,7 @@ final class JobClients extends HttpClients {
     List<String> receipts = RECEIPT.matcher(jobs).results().map(one -> one.group(1)).toList();
     assertFalse(receipts.isEmpty(), jobs);
     var settled = expect(200, http, healthy(WORK + 0, "{\"accept\":" + receipts + "}"));
-    assertEquals("{\"jobs\":[],\"gone\":[]}", settled.body());
+    assertEquals("{\"jobs\":[],\"gone\":[],\"lockMs\":30000}", settled.body());
   }
 
   /** Sends the bodies that need the most memory, several at once, and takes the largest job. */
