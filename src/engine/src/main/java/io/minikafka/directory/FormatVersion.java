@@ -1,5 +1,9 @@
 package io.minikafka.directory;
 
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import java.util.Optional;
+
 /**
  * The format versions of a data directory, which docs/internals/storage-format.md lists. A build
  * reads every version up to its {@link #LATEST}, and writes none below {@link #BASELINE}.
@@ -25,9 +29,31 @@ public final class FormatVersion {
   /** Pages, stored locks and used topics of queues. An older broker would reject their records. */
   public static final int QUEUES = 8;
 
-  public static final int LATEST = QUEUES;
+  /**
+   * The topic configs of a queue, and recurring jobs. An older broker would reject those configs,
+   * and would run a recurring job only once.
+   */
+  public static final int QUEUE_TOPICS = 9;
+
+  public static final int LATEST = QUEUE_TOPICS;
 
   private FormatVersion() {}
+
+  /**
+   * Refuses a feature whose stored data would close the way back to an earlier release.
+   *
+   * @param feature the subject of the error message, such as "a recurring job"
+   * @param current the version that the data has now
+   */
+  public static Optional<Refusal> check(String feature, int needed, int current) {
+    return current >= needed
+        ? Optional.empty()
+        : Optional.of(
+            Refusal.of(
+                BrokerError.NOT_POSSIBLE,
+                "%s needs data format %d, which releases before %s cannot open; run 'minikafka upgrade finalize' first"
+                    .formatted(feature, needed, firstRelease(needed))));
+  }
 
   /** The oldest release that reads a version that this build writes. */
   public static String firstRelease(int version) {
@@ -35,6 +61,7 @@ public final class FormatVersion {
       case BASELINE -> "0.6.0";
       case SCHEDULES -> "0.11.0";
       case QUEUES -> "0.13.0";
+      case QUEUE_TOPICS -> "1.0.0";
       default -> throw new IllegalArgumentException("no release for format " + version);
     };
   }

@@ -10,7 +10,7 @@ public enum StoredFormat {
   /** See {@link FormatVersion}. */
   DIRECTORY(FormatVersion.LATEST),
   /** The topic catalog. Its version falls again when the configs that need it are removed. */
-  CATALOG(FormatVersion.SCHEDULES),
+  CATALOG(FormatVersion.QUEUE_TOPICS),
   /** A cluster's root record and ledgers. */
   LEDGERS(1);
 

@@ -4,7 +4,6 @@ import static io.minikafka.topic.SettingKey.MESSAGE_TIMESTAMP_AFTER_MAX_MS;
 import static io.minikafka.topic.SettingKey.MESSAGE_TIMESTAMP_BEFORE_MAX_MS;
 import static io.minikafka.topic.SettingKey.SCHEDULE_TARGET_TOPIC;
 
-import io.minikafka.directory.FormatVersion;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Refusal.FieldError;
@@ -81,7 +80,6 @@ public final class ScheduleRules {
       TopicEntry entry,
       Optional<TopicSettings> before,
       Supplier<Map<String, TopicEntry>> allTopics,
-      int format,
       int limit) {
     boolean isSchedule = entry.own().isSchedule();
     if (before.filter(TopicSettings::isSchedule).isPresent() && !isSchedule) {
@@ -98,13 +96,6 @@ public final class ScheduleRules {
               "partitions",
               "partition count is %d, must be 1 in a topic with %s"
                   .formatted(entry.partitions(), TARGET)));
-    }
-    if (format < FormatVersion.SCHEDULES) {
-      return Optional.of(
-          Refusal.of(
-              BrokerError.NOT_POSSIBLE,
-              "a schedule needs data format %d, which release 0.10.0 cannot open; run 'minikafka upgrade finalize' first"
-                  .formatted(FormatVersion.SCHEDULES)));
     }
     Optional<String> oldTarget = before.flatMap(TopicSettings::scheduleTarget);
     Optional<String> target = entry.own().scheduleTarget();

@@ -2,6 +2,7 @@ package io.minikafka.topic;
 
 import io.minikafka.PartitionId;
 import io.minikafka.TopicIds;
+import io.minikafka.directory.FormatVersion;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.kafkabatch.SchemaPolicy;
@@ -104,6 +105,7 @@ final class TopicChanges {
     }
     error = error.or(() -> bucketError(TopicSettings.NONE, draft.own()));
     error = error.or(() -> registryError(TopicSettings.NONE, draft));
+    error = error.or(() -> formatError(draft.own()));
     error = error.or(() -> scheduleError(draft));
     error = error.or(() -> limitError(draft, 1, draft.partitions()));
     if (error.isPresent() || validateOnly) {
@@ -151,6 +153,7 @@ final class TopicChanges {
     Optional<Refusal> invalid =
         bucketError(entry.own(), own)
             .or(() -> registryError(entry.own(), changed))
+            .or(() -> formatError(own))
             .or(() ->
                 own.isSchedule() && !entry.own().isSchedule()
                     ? ScheduleRules.conversionError(before, batch.pendingTopics(), mayConvert)
@@ -187,12 +190,14 @@ final class TopicChanges {
   private Optional<Refusal> scheduleError(TopicEntry entry) {
     Optional<TopicSettings> before =
         published.now().topic(entry.name()).map(old -> old.entry().own());
-    return ScheduleRules.check(
-        entry,
-        before,
-        batch::pendingTopics,
-        stores.meta().formatVersion(),
-        published.maxSchedules());
+    return ScheduleRules.check(entry, before, batch::pendingTopics, published.maxSchedules());
+  }
+
+  private Optional<Refusal> formatError(TopicSettings settings) {
+    int current = stores.meta().formatVersion();
+    return settings.own().keySet().stream()
+        .flatMap(key -> FormatVersion.check(key.key(), key.formatVersion(), current).stream())
+        .findFirst();
   }
 
   private Optional<Refusal> registryError(TopicSettings before, TopicEntry after) {

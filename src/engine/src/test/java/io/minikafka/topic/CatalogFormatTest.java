@@ -122,8 +122,8 @@ class CatalogFormatTest {
 
   @Test
   void newerVersionIsNotReportedAsCorruption() {
-    ByteBuffer bytes = CatalogFormat.encode(SMALL).putShort(4, (short) 8);
-    assertEquals("it has version 8, but this build supports only versions 1 to 7", refusal(bytes));
+    ByteBuffer bytes = CatalogFormat.encode(SMALL).putShort(4, (short) 10);
+    assertEquals("it has version 10, but this build supports only versions 1 to 9", refusal(bytes));
   }
 
   @ParameterizedTest

@@ -125,15 +125,15 @@ public class StoredFormatsIT {
         rig,
         """
         $ upgrade finalize --dry-run
-        {"previousFormatVersion":6,"formatVersion":8,"oldestRelease":"0.13.0","dryRun":true}
+        {"previousFormatVersion":6,"formatVersion":9,"oldestRelease":"1.0.0","dryRun":true}
         $ upgrade status
-        {"finalized":false,"formatVersion":6,"latestFormatVersion":8,"oldestRelease":"0.6.0"}
+        {"finalized":false,"formatVersion":6,"latestFormatVersion":9,"oldestRelease":"0.6.0"}
         $ upgrade finalize --yes
-        {"previousFormatVersion":6,"formatVersion":8,"dryRun":false}
+        {"previousFormatVersion":6,"formatVersion":9,"dryRun":false}
         $ upgrade status
-        {"finalized":true,"formatVersion":8,"oldestRelease":"0.13.0"}
+        {"finalized":true,"formatVersion":9,"oldestRelease":"1.0.0"}
         $ upgrade finalize
-        {"previousFormatVersion":8,"formatVersion":8}
+        {"previousFormatVersion":9,"formatVersion":9}
         """);
   }
 
