@@ -18,6 +18,8 @@ public final class Footprint {
   private static final int OWNED_BYTES = 280;
   private static final int COMMIT_BYTES = 160;
   private static final int DELIVERY_BYTES = 48;
+  private static final int PACKED_RANGE_BYTES = 7;
+  private static final int PACKED_PAGE_BYTES = 110;
   private static final int STRING_BYTES = 60;
   private static final int REBALANCE_BYTES = 120;
   private static final int CONFIG_BYTES = 200;
@@ -67,9 +69,12 @@ public final class Footprint {
   }
 
   public static long of(@Nullable CommittedOffset commit) {
-    return commit == null
-        ? 0
-        : ofCommit(commit.metadata()) + ofDeliveries(commit.deliveries().size());
+    if (commit == null) {
+      return 0;
+    }
+    int ranges = commit.deliveries().size();
+    return ofCommit(commit.metadata())
+        + (ranges > CommittedOffset.MAX_UNPACKED ? ofPages("", 0, ranges) : ofDeliveries(ranges));
   }
 
   /** Of this many {@link DeliveredRange}s. */
@@ -79,7 +84,7 @@ public final class Footprint {
 
   /** Of this many pages of a {@link PagedCommit}, with this many ranges in all. */
   static long ofPages(String group, int pages, int ranges) {
-    return pages * (COMMIT_BYTES + ofOffsetKey(group)) + ofDeliveries(ranges);
+    return pages * (PACKED_PAGE_BYTES + ofOffsetKey(group)) + (long) PACKED_RANGE_BYTES * ranges;
   }
 
   public static long ofCommit(String metadata) {
@@ -95,7 +100,7 @@ public final class Footprint {
   }
 
   static long ofFailedPage(String group, int ranges) {
-    return of(group) + ofPages(group, 1, ranges);
+    return of(group) + COMMIT_BYTES + ofOffsetKey(group) + ofDeliveries(ranges);
   }
 
   static long of(GroupRecord.@Nullable UsedTopic used) {

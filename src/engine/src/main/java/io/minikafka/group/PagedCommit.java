@@ -6,6 +6,7 @@ import io.minikafka.group.record.GroupRecord;
 import io.minikafka.group.record.GroupRecord.CommitKey;
 import io.minikafka.group.record.GroupRecord.DeliveryPage;
 import io.minikafka.group.record.GroupRecord.DeliveryPageKey;
+import io.minikafka.group.record.PackedRanges;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -14,7 +15,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,13 +41,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A page in which no job is available can <em>sleep</em> until its next retry, so that the
  * search for a job skips it. That is not stored: every page is awake after a load or a write.
+ *
+ * <p>Pages are {@link PackedRanges} in memory. Work on many pages goes through them one at a time.
  */
 public final class PagedCommit {
   /** The most ranges in a page, once the format allows pages. */
   public static final int PAGE_RANGES = 32;
 
   /** A split leaves space in each page, and a merge in the result, so neither undoes the other. */
-  private static final int SPLIT_RANGES = PAGE_RANGES * 3 / 4;
+  static final int SPLIT_RANGES = PAGE_RANGES * 3 / 4;
 
   private static final int MERGED_RANGES = PAGE_RANGES / 2;
   private static final int COMMIT_PAGE = 0;
@@ -60,6 +65,7 @@ public final class PagedCommit {
 
   private int rangeCount;
   private int deferredCount;
+  private int snoozePages;
   private long writes;
 
   private static final class Page {
@@ -72,16 +78,30 @@ public final class PagedCommit {
 
     final int deferredCount;
     final boolean awaitsDeadLetters;
+    final boolean hasSnoozes;
+
+    /** The number of jobs that have a retry delay or a snooze, even one that has ended. */
+    final long retries;
+
     long wakeAtMs = AWAKE;
 
     Page(int number, List<DeliveredRange> ranges, long sequence) {
       this.number = number;
-      this.ranges = ranges;
+      this.ranges = number == COMMIT_PAGE ? ranges : PackedRanges.of(ranges);
       this.first = number == COMMIT_PAGE ? 0 : ranges.getFirst().first();
       this.sequence = sequence;
+      boolean hasLetters = false;
+      boolean isSnoozed = false;
+      long delayed = 0;
+      for (DeliveredRange range : ranges) {
+        hasLetters |= range.awaitsDeadLetter();
+        isSnoozed |= range.isSnoozed();
+        delayed += range.awaitsRetry() ? range.length() : 0;
+      }
       this.deferredCount = countDeferred(ranges);
-      this.awaitsDeadLetters =
-          deferredCount > 0 && ranges.stream().anyMatch(DeliveredRange::awaitsDeadLetter);
+      this.awaitsDeadLetters = hasLetters;
+      this.hasSnoozes = isSnoozed;
+      this.retries = delayed;
     }
   }
 
@@ -107,11 +127,13 @@ public final class PagedCommit {
   }
 
   private void replace(int number, List<DeliveredRange> ranges) {
-    for (int i = 0; i < pages.size(); i++) {
+    // Most changes are to the newest jobs.
+    for (int i = number == COMMIT_PAGE ? 0 : pages.size() - 1; i >= 0; i--) {
       if (pages.get(i).number == number) {
         Page old = pages.remove(i);
         rangeCount -= old.ranges.size();
         deferredCount -= old.deferredCount;
+        snoozePages -= old.hasSnoozes ? 1 : 0;
         if (i > 0 && (ranges.isEmpty() || ranges.getFirst().first() != old.first)) {
           // The previous page may now cover offsets that are available.
           pages.get(i - 1).wakeAtMs = AWAKE;
@@ -128,6 +150,7 @@ public final class PagedCommit {
     pages.add(page.number == COMMIT_PAGE ? 0 : indexOf(page.first) + 1, page);
     rangeCount += page.ranges.size();
     deferredCount += page.deferredCount;
+    snoozePages += page.hasSnoozes ? 1 : 0;
   }
 
   /** The index of the page that covers the offset. */
@@ -159,6 +182,16 @@ public final class PagedCommit {
   /** The number of ranges that wait for a retry or a dead letter. */
   public int deferredCount() {
     return deferredCount;
+  }
+
+  public boolean hasSnoozes() {
+    return snoozePages > 0;
+  }
+
+  /** The offset from which all jobs are new, and have no stored state. */
+  public long deliveredEnd() {
+    List<DeliveredRange> last = pages.getLast().ranges;
+    return last.isEmpty() ? head().offset() : last.getLast().end();
   }
 
   public boolean isEmpty() {
@@ -193,7 +226,8 @@ public final class PagedCommit {
 
   /** The commit with the ranges of all pages. Too slow for the path of a single job. */
   Optional<CommittedOffset> joined() {
-    return Optional.ofNullable(commit).map(head -> head.withDeliveries(ranges(0, pages.size())));
+    List<PackedRanges> all = pages.stream().map(page -> PackedRanges.of(page.ranges)).toList();
+    return Optional.ofNullable(commit).map(head -> head.withDeliveries(PackedRanges.join(all)));
   }
 
   /**
@@ -202,18 +236,43 @@ public final class PagedCommit {
    * available. So a job may run again, but none is skipped.
    */
   public Optional<CommittedOffset> repaired() {
+    if (commit == null || isConsistent()) {
+      return joined();
+    }
     List<DeliveredRange> newestFirst =
         pages.stream()
             .sorted(Comparator.comparingLong(page -> -page.sequence))
             .flatMap(page -> page.ranges.stream())
             .toList();
-    return Optional.ofNullable(commit)
-        .map(head -> head.withDeliveries(List.of()).filledWith(newestFirst));
+    return Optional.of(head().withDeliveries(List.of()).filledWith(newestFirst));
+  }
+
+  /** Whether the ranges ascend from the commit's offset, and no neighbors could merge. */
+  private boolean isConsistent() {
+    var last = new DeliveredRange(head().offset(), head().offset(), DeliveredRange.FINISHED);
+    for (Page page : pages) {
+      for (DeliveredRange range : page.ranges) {
+        if (range.first() < last.end()
+            || last.equals(range.withOffsets(last.first(), range.first()))) {
+          return false;
+        }
+        last = range;
+      }
+    }
+    return true;
   }
 
   /** The pages that cover the offsets from {@code first} to before {@code end}; at least one. */
   public Window window(long first, long end) {
     return new Window(indexOf(first), indexOf(Math.max(first, end - 1)) + 1);
+  }
+
+  /** Each page of such a {@link #window} on its own, for reading only. */
+  public Iterable<Window> eachPage(long first, long end) {
+    return () ->
+        IntStream.rangeClosed(indexOf(first), indexOf(Math.max(first, end - 1)))
+            .mapToObj(index -> new Window(index, index + 1))
+            .iterator();
   }
 
   /** The first page from this offset on that is awake, or else the last page. */
@@ -234,9 +293,7 @@ public final class PagedCommit {
     return nextMs;
   }
 
-  /**
-   * Consecutive pages. After any write, only {@link #sleepUntil} and {@link #wake} may be called.
-   */
+  /** Consecutive pages. After any write, {@link #rewrite} must not be called. */
   public final class Window {
     /** The covered offsets. The first page's begin at 0, and the last page's have no end. */
     public final long first;
@@ -246,11 +303,10 @@ public final class PagedCommit {
     /** The first covered offset that is not below the commit's start offset. */
     public final long start;
 
-    public final List<DeliveredRange> ranges;
-
     private final int from;
     private final int to;
     private final List<Page> covered;
+    private @Nullable List<DeliveredRange> unpacked;
 
     private Window(int from, int to) {
       this.from = from;
@@ -259,7 +315,28 @@ public final class PagedCommit {
       this.first = covered.getFirst().first;
       this.end = to < pages.size() ? pages.get(to).first : Long.MAX_VALUE;
       this.start = Math.max(first, head().offset());
-      this.ranges = ranges(from, to);
+    }
+
+    public List<DeliveredRange> ranges() {
+      if (unpacked == null) {
+        unpacked = unpack(covered);
+      }
+      return unpacked;
+    }
+
+    /**
+     * The number of retrying jobs, if the pages sleep and await no dead letter. Their other jobs
+     * are then finished or running.
+     */
+    public OptionalLong sleepingRetries(long nowMs) {
+      long retries = 0;
+      for (Page page : covered) {
+        if (page.wakeAtMs <= nowMs || page.awaitsDeadLetters) {
+          return OptionalLong.empty();
+        }
+        retries += page.retries;
+      }
+      return OptionalLong.of(retries);
     }
 
     public boolean isLast() {
@@ -280,14 +357,14 @@ public final class PagedCommit {
      * part, so that ranges and pages can merge with theirs.
      */
     public Rewrite rewrite(EventContext context, long newStart, List<DeliveredRange> newRanges) {
-      if (newStart == start && newRanges.equals(ranges)) {
+      if (newStart == start && newRanges.equals(ranges())) {
         return Rewrite.NONE;
       }
       int wideFrom = Math.max(0, from - 1);
       int wideTo = Math.min(pages.size(), to + 1);
-      List<DeliveredRange> all = ranges(wideFrom, from);
+      List<DeliveredRange> all = unpack(pages.subList(wideFrom, from));
       all.addAll(newRanges);
-      all.addAll(ranges(to, wideTo));
+      all.addAll(unpack(pages.subList(to, wideTo)));
       if (wideFrom > 0) {
         return layOut(context, wideFrom, wideTo, DeliveredRange.merged(all), null);
       }
@@ -323,7 +400,9 @@ public final class PagedCommit {
       List<DeliveredRange> ranges,
       @Nullable CommittedOffset newCommit) {
     List<List<DeliveredRange>> contents =
-        context.table.hasQueueFormat() ? cut(ranges, from, to) : new ArrayList<>(List.of(ranges));
+        context.table.hasQueueFormat()
+            ? cut(List.copyOf(ranges), from, to)
+            : new ArrayList<>(List.of(ranges));
     int moreRanges = ranges.size();
     for (Page page : pages.subList(from, to)) {
       moreRanges -= page.ranges.size();
@@ -335,7 +414,7 @@ public final class PagedCommit {
     }
     Deque<Integer> numbers = new ArrayDeque<>();
     for (Page page : pages.subList(Math.max(1, from), to)) {
-      boolean isUnchanged = contents.remove(page.ranges);
+      boolean isUnchanged = contents.remove(List.copyOf(page.ranges));
       if (!isUnchanged) {
         numbers.add(page.number);
       }
@@ -382,9 +461,9 @@ public final class PagedCommit {
     return free.stream().limit(count).boxed().toList();
   }
 
-  private List<DeliveredRange> ranges(int from, int to) {
+  private static List<DeliveredRange> unpack(List<Page> pages) {
     List<DeliveredRange> ranges = new ArrayList<>();
-    pages.subList(from, to).forEach(page -> ranges.addAll(page.ranges));
+    pages.forEach(page -> page.ranges.forEach(ranges::add));
     return ranges;
   }
 

@@ -338,7 +338,9 @@ class QueueControlSimulationTest {
     void deliver(Job job, int attempt, Worker worker) {
       assertTrue(pausedAtMs.isEmpty(), "a delivery during a pause");
       assertEquals(State.WAITING, job.state, "the state of a delivered job");
-      assertEquals(Optional.of(job), next(job.partition), "a delivery out of order");
+      if (isOrdered || worker.token() == null) {
+        assertEquals(Optional.of(job), next(job.partition), "a delivery out of order");
+      }
       assertEquals(++job.attempts, attempt, "the attempt");
       job.state = State.RUNNING;
       job.worker = worker;

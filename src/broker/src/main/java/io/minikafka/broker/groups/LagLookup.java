@@ -242,7 +242,7 @@ final class LagLookup {
         case AppendTimeLookup.Found(long offset, long appendTime) ->
             new Unread(
                 records,
-                OptionalLong.of(Math.max(0, nowMs - appendTime - due.delayedMs())),
+                OptionalLong.of(due.ageMs(appendTime, nowMs)),
                 outlook(partition, waiting ? from : offset),
                 nowMs);
         // Compaction has removed all records up to the high watermark, so none is waiting to be

@@ -2,6 +2,7 @@ package io.minikafka.broker.groups;
 
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.record.DeliveredRange;
+import io.minikafka.group.share.RetryDelay;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -11,28 +12,36 @@ import java.util.stream.IntStream;
  *
  * @param delayedMs the retry delays that the record has already waited for, which are subtracted
  *     from its age
+ * @param snoozedUntilMs the end of its snooze, from which its age counts; 0 without one
  */
-record OldestDue(long offset, long delayedMs) {
+record OldestDue(long offset, long delayedMs, long snoozedUntilMs) {
   static OldestDue find(
       long from, List<DeliveredRange> deliveries, GroupConfig config, long nowMs) {
+    var delay = new RetryDelay(config, nowMs);
     long offset = from;
     for (DeliveredRange range : deliveries) {
       if (range.first() > offset) {
         break;
       }
-      if (range.end() > offset && isDue(range, config, nowMs)) {
-        int delays = range.awaitsRetry() ? range.count() : range.count() - 1;
+      if (range.end() > offset && isDue(range, delay)) {
+        int delays = range.awaitsRetry() ? range.attempts() : range.count() - 1;
         return new OldestDue(
-            offset, IntStream.rangeClosed(1, delays).mapToLong(config::shareRetryDelayMs).sum());
+            offset,
+            IntStream.rangeClosed(1, delays).mapToLong(config::shareRetryDelayMs).sum(),
+            range.isSnoozed() ? delay.dueAtMs(range.attempts(), range.releasedAtMs()) : 0);
       }
       offset = Math.max(offset, range.end());
     }
-    return new OldestDue(offset, 0);
+    return new OldestDue(offset, 0, 0);
   }
 
-  private static boolean isDue(DeliveredRange range, GroupConfig config, long nowMs) {
+  long ageMs(long appendTime, long nowMs) {
+    return Math.max(0, nowMs - Math.max(appendTime + delayedMs, snoozedUntilMs));
+  }
+
+  private static boolean isDue(DeliveredRange range, RetryDelay delay) {
     return range.awaitsRetry()
-        ? nowMs >= range.releasedAtMs() + config.shareRetryDelayMs(range.count())
+        ? delay.leftMs(range.attempts(), range.releasedAtMs()) == 0
         : range.count() != DeliveredRange.FINISHED;
   }
 }

@@ -32,6 +32,9 @@ import java.util.Set;
  * undone, another reset changes an offset, or the group or topic is deleted.
  */
 final class ResetRules {
+  /** The most that a range without a claim takes in the offsets log. */
+  private static final long STORED_RANGE_BYTES = 30;
+
   private final EventContext context;
   private final GroupLimits limits;
   private final OffsetRules offsets;
@@ -151,7 +154,7 @@ final class ResetRules {
       String old = current.stored(change.partition()).map(CommittedOffset::metadata).orElse("");
       written += Checks.written(set.group(), change.metadata()) + Checks.written(set.group(), old);
       written +=
-          Footprint.ofDeliveries(change.expected().map(one -> one.deliveries().size()).orElse(0));
+          STORED_RANGE_BYTES * change.expected().map(one -> one.deliveries().size()).orElse(0);
       if (isChange(change)) {
         growth +=
             Footprint.ofCommit(change.metadata())

@@ -31,7 +31,7 @@ import java.util.UUID;
  * </pre>
  *
  * <p>A range's count is its number of deliveries, or 255 if it is finished. A release time of -1
- * marks a purged range.
+ * marks a purged range, and a lower one a snooze.
  */
 final class DeliveriesCodec {
   /** By stored code. The last needs format 8. */
@@ -70,14 +70,15 @@ final class DeliveriesCodec {
     RANGES.write(ranges, out);
     List<Wait> waits = new ArrayList<>();
     List<Claimed> claims = new ArrayList<>();
-    for (int i = 0; i < ranges.size(); i++) {
-      DeliveredRange range = ranges.get(i);
+    int index = 0;
+    for (DeliveredRange range : ranges) {
       if (range.isDeferred() || range.isPurged()) {
-        waits.add(new Wait(i, FAILURES.indexOf(range.failure()), range.releasedAtMs()));
+        waits.add(new Wait(index, FAILURES.indexOf(range.failure()), range.releasedAtMs()));
       }
       if (range.claim() instanceof Claim(UUID token, long sinceMs)) {
-        claims.add(new Claimed(i, token, sinceMs));
+        claims.add(new Claimed(index, token, sinceMs));
       }
+      index++;
     }
     if (!waits.isEmpty() || !claims.isEmpty()) {
       WAITS.write(waits, out);

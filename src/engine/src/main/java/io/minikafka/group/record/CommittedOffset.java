@@ -26,6 +26,9 @@ public record CommittedOffset(
     List<DeliveredRange> deliveries) {
   public static final int NO_LEADER_EPOCH = -1;
 
+  /** More deliveries than this are kept as {@link PackedRanges}. */
+  public static final int MAX_UNPACKED = 128;
+
   public CommittedOffset(long offset, int epoch, long committedAtMs, String metadata) {
     this(offset, epoch, committedAtMs, metadata, NO_LEADER_EPOCH);
   }
@@ -63,12 +66,18 @@ public record CommittedOffset(
   }
 
   public CommittedOffset withDeliveries(List<DeliveredRange> changed) {
-    return new CommittedOffset(
-        offset, epoch, committedAtMs, metadata, leaderEpoch, List.copyOf(changed));
+    return new CommittedOffset(offset, epoch, committedAtMs, metadata, leaderEpoch, kept(changed));
+  }
+
+  private static List<DeliveredRange> kept(List<DeliveredRange> ranges) {
+    return ranges.size() > MAX_UNPACKED ? PackedRanges.of(ranges) : List.copyOf(ranges);
   }
 
   /** The same state, in which no receipt works any more. */
   public CommittedOffset withoutClaims() {
+    if (count(range -> range.claim() != null) == 0) {
+      return this;
+    }
     return withDeliveries(
         DeliveredRange.merged(deliveries.stream().map(range -> range.withClaim(null)).toList()));
   }
@@ -81,8 +90,7 @@ public record CommittedOffset(
             && ranges.getFirst().first() == offset
             && ranges.getFirst().count() == DeliveredRange.FINISHED;
     long start = advances ? ranges.removeFirst().end() : offset;
-    return new CommittedOffset(
-        start, epoch, committedAtMs, metadata, leaderEpoch, List.copyOf(ranges));
+    return new CommittedOffset(start, epoch, committedAtMs, metadata, leaderEpoch, kept(ranges));
   }
 
   /**
@@ -117,12 +125,12 @@ public record CommittedOffset(
 
   /** Without the offsets from {@code end} on, which new records will use. */
   public CommittedOffset truncatedTo(long end) {
-    List<DeliveredRange> kept =
+    List<DeliveredRange> below =
         deliveries.stream()
             .filter(range -> range.first() < end)
             .map(range -> range.withOffsets(range.first(), Math.min(end, range.end())))
             .toList();
     return new CommittedOffset(
-        Math.min(offset, end), epoch, committedAtMs, metadata, leaderEpoch, kept);
+        Math.min(offset, end), epoch, committedAtMs, metadata, leaderEpoch, kept(below));
   }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param count the number of deliveries, or {@link #FINISHED}
  * @param failure unless it is NONE, the records wait for their dead letters
  * @param releasedAtMs the wall clock time at which their retry delay began; 0 without a delay, or
- *     {@link #PURGED}
+ *     {@link #PURGED}. See also {@link #isSnoozed}.
  * @param claim set while an HTTP worker has them locked
  */
 public record DeliveredRange(
@@ -23,7 +23,7 @@ public record DeliveredRange(
 
   /**
    * The release time of records that were running during a purge. They are finished when their lock
-   * ends. Release 0.12.0 reads it as a delay that ended long ago.
+   * ends.
    */
   public static final long PURGED = -1;
 
@@ -69,7 +69,25 @@ public record DeliveredRange(
   }
 
   public boolean awaitsRetry() {
-    return releasedAtMs > 0;
+    return releasedAtMs > 0 || isSnoozed();
+  }
+
+  /**
+   * Whether a worker has returned the jobs with a delay. The release time is then the negated due
+   * time, which release 0.13.0 reads as a delay that ended long ago. The count includes the
+   * returned attempt, because no release can read a count of 0.
+   */
+  public boolean isSnoozed() {
+    return isSnooze(releasedAtMs);
+  }
+
+  public static boolean isSnooze(long releasedAtMs) {
+    return releasedAtMs < PURGED;
+  }
+
+  /** The deliveries that count against the delivery limit. */
+  public int attempts() {
+    return isSnoozed() ? count - 1 : count;
   }
 
   public boolean isPurged() {

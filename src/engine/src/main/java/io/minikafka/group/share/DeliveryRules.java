@@ -2,6 +2,7 @@ package io.minikafka.group.share;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.EventContext;
+import io.minikafka.group.FairShare;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.record.DeliveredRange;
@@ -48,6 +49,7 @@ final class DeliveryRules {
     // Drop the locks of partitions whose offsets were deleted. The code that deletes offsets does
     // not know about locks.
     group.locks.removeIf(id -> group.offsets.head(id).isEmpty());
+    group.turns.removeIf(id -> group.offsets.head(id).isEmpty());
   }
 
   static ShareResponse withoutGroup(ShareRequest.Fetch request, GroupConfig config) {
@@ -145,13 +147,15 @@ final class DeliveryRules {
         ifNone = worker.hasToken() ? new LimitReached(FairShare.TOO_MANY_LOCKS) : ifNone;
         break;
       }
-      boolean takesNew = fairShare.allowsNewJob(id);
-      SharePartition partition = store.loadAvailable(id, log.start(), allowed, takesNew);
-      List<DeliveredRange> ranges =
-          partition.acquire(lock(worker, demand.send()), end(log), allowed, takesNew);
-      boolean suspect = !ranges.isEmpty() && partition.isSuspect(ranges.getFirst().count() - 1);
+      SharePartition partition = acquireInTurn(id, log, lock(worker, demand.send()), allowed);
+      List<DeliveredRange> ranges = partition.acquired();
+      boolean suspect = !worker.hasToken() && partition.hasAcquiredSuspects();
       if (suspect && !acquired.isEmpty()) {
         continue;
+      }
+      if (!ranges.isEmpty() && !config.shareOrdered()) {
+        boolean leavesSlots = worker.hasToken() && partition.retriesLeaveSlots(allowed);
+        group.turns.advance(id, group.offsets.pages(id), ranges, leavesSlots);
       }
       Optional<String> full = store.saveIfItFits(id, partition);
       if (full.isPresent()) {
@@ -167,6 +171,22 @@ final class DeliveryRules {
       }
     }
     return acquired.isEmpty() ? ifNone : new Acquired(acquired);
+  }
+
+  /** Returns an unsaved copy, in which the jobs whose turn it is are locked. */
+  private SharePartition acquireInTurn(PartitionId id, LogBounds log, Lock lock, int wanted) {
+    long from =
+        config.shareOrdered() ? 0 : group.turns.start(id, group.offsets.pages(id), lock.worker());
+    SharePartition copy = acquireFrom(id, from, log, lock, wanted);
+    return from > 0 && copy.acquired().isEmpty() ? acquireFrom(id, 0, log, lock, wanted) : copy;
+  }
+
+  private SharePartition acquireFrom(
+      PartitionId id, long from, LogBounds log, Lock lock, int wanted) {
+    boolean takesNew = fairShare.stop(id).isEmpty();
+    SharePartition copy = store.loadAvailable(id, log.start(), from, wanted, takesNew);
+    copy.acquire(lock, new OffsetRange(from, end(log)), wanted, takesNew);
+    return copy;
   }
 
   /**
@@ -245,7 +265,7 @@ final class DeliveryRules {
    * Applies the delivery limit, the retry delay and the dead-letter topic to unfinished records.
    */
   void applyConfig() {
-    group.offsets.partitions().forEach(id -> change(id, OffsetRange.ALL, _ -> {}));
+    group.offsets.partitions().forEach(id -> changeEachPage(id, Long.MAX_VALUE, _ -> {}));
   }
 
   void finishFailed(PartitionId id, List<OffsetRange> ranges) {
@@ -265,6 +285,14 @@ final class DeliveryRules {
     store.save(id, partition);
     recheck(id, partition);
     return partition.window.end;
+  }
+
+  /** Like {@link #change} for all pages below {@code end}, of which it unpacks one at a time. */
+  void changeEachPage(PartitionId id, long end, Consumer<SharePartition> change) {
+    // A change can merge its page with the next one, so the end of the old page is the next start.
+    for (long at = 0; at < end; ) {
+      at = change(id, OffsetRange.of(at), change);
+    }
   }
 
   /** Follows each change that can make a record available, which may not have written its page. */
@@ -310,6 +338,7 @@ final class DeliveryRules {
     UUID token = worker.token();
     Claim claim =
         token != null && context.table.hasQueueFormat() ? new Claim(token, context.wallMs) : null;
-    return new Lock(worker, context.wallMs, context.nowMs + config.shareLockMs(), send, claim);
+    int lockMs = config.shareLockMs();
+    return new Lock(worker, context.wallMs, lockMs, context.nowMs + lockMs, send, claim);
   }
 }

@@ -45,17 +45,19 @@ final class DeliveryStore {
   }
 
   /**
-   * Loads the pages from which a fetch can acquire the lowest available records, or else the last
-   * page. It puts the pages before them to sleep, so the next search skips those.
+   * Loads the pages from which a fetch can acquire the lowest available records from this offset
+   * on, or else the last page. It puts the pages before them to sleep, so the next search skips
+   * those.
    */
-  SharePartition loadAvailable(PartitionId id, long logStart, int wanted, boolean takesNew) {
-    for (long from = 0; ; ) {
+  SharePartition loadAvailable(
+      PartitionId id, long logStart, long offset, int wanted, boolean takesNew) {
+    for (long from = offset; ; ) {
       Window page = group.offsets.pages(id).firstAwake(from, context.nowMs);
       SharePartition copy = withFailures(copy(id, page), logStart);
       if (page.isLast()) {
         return copy;
       }
-      OptionalLong first = copy.firstAvailable(takesNew);
+      OptionalLong first = copy.firstAvailable(offset, takesNew);
       if (first.isPresent()) {
         long end = first.getAsLong() + wanted + SharePartition.MAX_SKIPPED_OFFSETS;
         return wanted == 1
@@ -63,7 +65,7 @@ final class DeliveryStore {
             : withFailures(load(id, new OffsetRange(page.first, end)), logStart);
       }
       save(id, copy);
-      if (copy.firstAvailable(true).isEmpty()) {
+      if (copy.firstAvailable(0, true).isEmpty()) {
         page.sleepUntil(nextRetryMs(copy));
       }
       from = page.end;
@@ -101,6 +103,7 @@ final class DeliveryStore {
             new Lock(
                 Worker.withToken(member, claim.token()),
                 claim.sinceMs(),
+                config.shareLockMs(),
                 deadlineMs,
                 SendState.SENT,
                 claim);
@@ -161,7 +164,7 @@ final class DeliveryStore {
     group.locks.replace(id, copy.window.first, copy.window.end, locks);
     context.table.reserve(group);
     group.retries.schedule(context, id, nextRetryMs(copy));
-    if (deadLettersDue(ranges) > deadLettersDue(copy.window.ranges)) {
+    if (deadLettersDue(ranges) > deadLettersDue(copy.window.ranges())) {
       context.tell(new GroupNews.DeadLettersDue(group.name));
     }
     for (OffsetRange range : copy.exhausted()) {

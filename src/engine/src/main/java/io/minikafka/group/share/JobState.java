@@ -2,7 +2,6 @@ package io.minikafka.group.share;
 
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.record.DeliveredRange.Failure;
-import io.minikafka.group.share.Acknowledgement.Action;
 import io.minikafka.group.share.RecordLocks.Lock;
 
 /**
@@ -15,6 +14,7 @@ import io.minikafka.group.share.RecordLocks.Lock;
  *                    it is rejected                          AwaitingLetter
  *                    it is released, or its lock ends        Retrying; Waiting without a delay
  *                    it is returned, or was never sent       Waiting, with the attempt undone
+ *                    it is returned with a delay (a snooze)  Retrying, with the attempt undone
  *                    its lock is renewed                     Running
  *                    it is purged                            Running; Ended instead of a retry
  * Retrying           its delay ends                          Waiting
@@ -35,9 +35,19 @@ sealed interface JobState {
   /** A worker will get the job, now or after its retry delay. */
   sealed interface Queued extends JobState {}
 
-  /** The job is available. Without an attempt, it needs no stored range. */
-  record Waiting(int attempts) implements Queued {
+  /**
+   * The job is available.
+   *
+   * @param snoozeTime that of a snooze that has ended; otherwise 0. It stays stored, so that a
+   *     partition that delivers no new jobs still delivers this one.
+   */
+  record Waiting(int attempts, long snoozeTime) implements Queued {
+    /** The only state that needs no stored range. */
     static final Waiting NEW = new Waiting(0);
+
+    Waiting(int attempts) {
+      this(attempts, 0);
+    }
 
     Running take(Lock lock) {
       return new Running(attempts + 1, lock, false);
@@ -46,12 +56,12 @@ sealed interface JobState {
 
   record Running(int attempts, Lock lock, boolean isPurged) implements JobState {
     /** Only a renewal uses {@code renewed}. */
-    JobState acknowledge(Action action, Lock renewed, RetryDelay delay) {
-      return switch (action) {
+    JobState acknowledge(Acknowledgement one, Lock renewed, RetryDelay delay) {
+      return switch (one.action()) {
         case FINISH -> Ended.STATE;
         case REJECT -> fail(Failure.REJECTED);
         case RELEASE -> release(delay);
-        case RETURN -> undoAttempt();
+        case RETURN -> one.delayMs() == 0 ? undoAttempt() : snooze(one.delayMs(), delay);
         case RENEW -> new Running(attempts, lock.renewedAs(renewed), isPurged);
       };
     }
@@ -65,12 +75,16 @@ sealed interface JobState {
       return isPurged ? Ended.STATE : new Waiting(attempts - 1);
     }
 
+    private JobState snooze(long delayMs, RetryDelay delay) {
+      return isPurged ? Ended.STATE : new Retrying(attempts - 1, delay.snoozeTime(delayMs));
+    }
+
     private JobState release(RetryDelay delay) {
       return isPurged ? Ended.STATE : queued(attempts, delay.releaseTime(attempts), delay);
     }
   }
 
-  /** The job's retry delay began at this wall clock time, and has not ended. */
+  /** The job's retry delay or snooze has not ended. {@link RetryDelay} interprets the time. */
   record Retrying(int attempts, long releasedAtMs) implements Queued {}
 
   /** The job waits for its dead letter. */
@@ -109,19 +123,20 @@ sealed interface JobState {
     }
     return range.awaitsDeadLetter()
         ? new AwaitingLetter(range.count(), range.failure())
-        : queued(range.count(), range.releasedAtMs(), delay);
+        : queued(range.attempts(), range.releasedAtMs(), delay);
   }
 
   private static Queued queued(int attempts, long releasedAtMs, RetryDelay delay) {
     return delay.leftMs(attempts, releasedAtMs) > 0
         ? new Retrying(attempts, releasedAtMs)
-        : new Waiting(attempts);
+        : new Waiting(attempts, DeliveredRange.isSnooze(releasedAtMs) ? releasedAtMs : 0);
   }
 
   /** The stored form. A lock without a claim is not part of it. */
   default DeliveredRange toRange(long first, long end) {
     return switch (this) {
-      case Waiting _, Ended _ -> new DeliveredRange(first, end, attempts());
+      case Waiting(int attempts, long snoozeTime) -> queuedRange(first, end, attempts, snoozeTime);
+      case Ended _ -> new DeliveredRange(first, end, attempts());
       case Running(int attempts, Lock lock, boolean isPurged) ->
           new DeliveredRange(
               first,
@@ -131,9 +146,14 @@ sealed interface JobState {
               isPurged ? DeliveredRange.PURGED : 0,
               lock.claim());
       case Retrying(int attempts, long releasedAtMs) ->
-          new DeliveredRange(first, end, attempts, Failure.NONE, releasedAtMs);
+          queuedRange(first, end, attempts, releasedAtMs);
       case AwaitingLetter(int attempts, Failure reason) ->
           new DeliveredRange(first, end, attempts, reason, 0);
     };
+  }
+
+  private static DeliveredRange queuedRange(long first, long end, int attempts, long releasedAtMs) {
+    int count = DeliveredRange.isSnooze(releasedAtMs) ? attempts + 1 : attempts;
+    return new DeliveredRange(first, end, count, Failure.NONE, releasedAtMs);
   }
 }

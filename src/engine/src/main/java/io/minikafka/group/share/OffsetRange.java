@@ -8,10 +8,13 @@ import java.util.function.Consumer;
 
 /** The offsets from {@code first} up to, but not including, {@code end}. */
 public record OffsetRange(long first, long end) {
-  static final OffsetRange ALL = new OffsetRange(0, Long.MAX_VALUE);
 
   static OffsetRange of(long offset) {
     return new OffsetRange(offset, offset + 1);
+  }
+
+  static OffsetRange of(FailedRange range) {
+    return new OffsetRange(range.first(), range.end());
   }
 
   /** Its first offsets, at most this many. */

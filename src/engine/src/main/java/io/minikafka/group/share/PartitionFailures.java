@@ -9,12 +9,9 @@ import io.minikafka.group.record.FailedRange;
 import io.minikafka.group.record.GroupRecord.FailedPage;
 import io.minikafka.group.record.ResetOffset;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /**
@@ -90,16 +87,21 @@ public record PartitionFailures(
             failed.forgotten(id)));
   }
 
+  /** The parts of the ascending ranges that the group has finished. */
   private static List<FailedRange> finished(List<FailedRange> ranges, CommittedOffset commit) {
-    NavigableMap<Long, Long> finishedEnds = new TreeMap<>(Map.of(0L, commit.offset()));
-    commit.deliveries().stream()
-        .filter(range -> range.count() == DeliveredRange.FINISHED)
-        .forEach(range -> finishedEnds.put(range.first(), range.end()));
     List<FailedRange> finished = new ArrayList<>();
+    Iterator<DeliveredRange> deliveries = commit.deliveries().iterator();
+    var delivered = new DeliveredRange(0, commit.offset(), DeliveredRange.FINISHED);
     for (FailedRange range : ranges) {
-      finishedEnds
-          .subMap(Objects.requireNonNull(finishedEnds.floorKey(range.first())), range.end())
-          .forEach((first, end) -> range.within(first, end).ifPresent(finished::add));
+      while (true) {
+        if (delivered.count() == DeliveredRange.FINISHED) {
+          range.within(delivered.first(), delivered.end()).ifPresent(finished::add);
+        }
+        if (delivered.end() >= range.end() || !deliveries.hasNext()) {
+          break;
+        }
+        delivered = deliveries.next();
+      }
     }
     return List.copyOf(finished);
   }

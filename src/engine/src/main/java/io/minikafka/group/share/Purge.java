@@ -70,8 +70,8 @@ public record Purge(
     }
     if (!validateOnly) {
       var delivery = new DeliveryRules(context, group);
-      ends.forEach((id, end) ->
-          delivery.change(id, new OffsetRange(0, end), partition -> partition.purge(end)));
+      ends.forEach(
+          (id, end) -> delivery.changeEachPage(id, end, partition -> partition.purge(end)));
     }
     return new Done(jobs, counts.isWaitingAtMost(), counts.running(), scope);
   }

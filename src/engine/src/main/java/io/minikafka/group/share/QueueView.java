@@ -2,8 +2,11 @@ package io.minikafka.group.share;
 
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
+import io.minikafka.group.DeliveryStop;
+import io.minikafka.group.FairShare;
 import io.minikafka.group.PagedCommit.Window;
 import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.record.DeliveredRange.Failure;
 import io.minikafka.group.share.JobState.AwaitingLetter;
 import io.minikafka.group.share.JobState.Ended;
@@ -12,13 +15,15 @@ import io.minikafka.group.share.JobState.Retrying;
 import io.minikafka.group.share.JobState.Running;
 import io.minikafka.group.share.JobState.Waiting;
 import io.minikafka.group.share.QueuedJobStatus.State;
+import io.minikafka.group.share.RecordLocks.LockedRange;
 import io.minikafka.group.share.SharePartition.Run;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -43,6 +48,7 @@ public final class QueueView {
   private final Function<PartitionId, Optional<JobLog>> logs;
   private final long nowMs;
   private final long wallMs;
+  private final RetryDelay delay;
 
   QueueView(
       ShareGroup group, Function<PartitionId, Optional<JobLog>> logs, long nowMs, long wallMs) {
@@ -51,6 +57,7 @@ public final class QueueView {
     this.logs = logs;
     this.nowMs = nowMs;
     this.wallMs = wallMs;
+    this.delay = new RetryDelay(config, wallMs);
   }
 
   /** The partitions in which the group has offsets. */
@@ -68,21 +75,35 @@ public final class QueueView {
 
   public QueueStatus status() {
     Map<String, JobCounts> counts = new TreeMap<>();
+    Map<String, DeliveryStop> stops = new HashMap<>();
+    Map<String, Long> forgotten = new HashMap<>();
+    var fairShare = FairShare.of(group, wallMs);
     for (PartitionId id : group.offsets.partitions()) {
-      counts.merge(group.topicOf(id), count(id, Long.MAX_VALUE), JobCounts::plus);
+      JobCounts own = count(id, Long.MAX_VALUE);
+      counts.merge(group.topicOf(id), own, JobCounts::plus);
+      if (own.waiting() > 0) {
+        fairShare.stop(id).ifPresent(stop -> stops.put(group.topicOf(id), stop));
+      }
     }
     List<PartitionFailures> failures = PartitionFailures.of(group, id -> log(id).start());
     // The position of a dead letter does not tell from which of several topics it came.
     Optional<String> onlyTopic = counts.keySet().stream().filter(_ -> counts.size() == 1).findAny();
     for (PartitionFailures failed : failures) {
       String topic = onlyTopic.orElse(group.topicOf(failed.partition()));
-      if (failed.count() > 0) {
+      if (failed.count() + failed.forgotten() > 0) {
+        forgotten.merge(topic, failed.forgotten(), Long::sum);
         counts.merge(topic, new JobCounts(0, 0, 0, failed.count(), false), JobCounts::plus);
       }
     }
     List<QueueStatus.Topic> topics = new ArrayList<>();
     counts.forEach((topic, sum) ->
-        topics.add(new QueueStatus.Topic(topic, sum, sum.running() > 0 || hasSubscriber(topic))));
+        topics.add(
+            new QueueStatus.Topic(
+                topic,
+                sum,
+                sum.running() > 0 || hasSubscriber(topic),
+                Optional.ofNullable(stops.get(topic)),
+                forgotten.getOrDefault(topic, 0L))));
     return new QueueStatus(
         group.name,
         List.copyOf(topics),
@@ -97,18 +118,32 @@ public final class QueueView {
   /** The jobs below {@code end}. The failed ones are only those that await their dead letters. */
   JobCounts count(PartitionId id, long end) {
     JobLog log = log(id);
-    Map<State, Long> counts = new EnumMap<>(State.class);
-    boolean isAtMost = false;
-    for (Run run : jobRuns(id, log, new OffsetRange(0, end))) {
-      counts.merge(stateOf(run), run.end() - run.first(), Long::sum);
-      isAtMost |= run.state().equals(Waiting.NEW) && run.first() < log.sparseEnd();
+    var offsets = new OffsetRange(0, end);
+    long jobsEnd = Math.min(end, log.jobsEnd(config));
+    JobCounts counts = JobCounts.NONE;
+    for (Window page : group.offsets.pages(id).eachPage(0, end)) {
+      OptionalLong retries = page.sleepingRetries(nowMs);
+      if (retries.isPresent() && page.start >= log.start() && page.end <= jobsEnd) {
+        long running = RecordLocks.count(group.locks.within(id, page.first, page.end));
+        counts = counts.plus(new JobCounts(0, running, retries.getAsLong(), 0, false));
+      } else {
+        for (Run run : jobRuns(id, page, log, offsets)) {
+          counts = counts.plus(countsOf(run, log));
+        }
+      }
     }
-    return new JobCounts(
-        counts.getOrDefault(State.WAITING, 0L),
-        counts.getOrDefault(State.RUNNING, 0L),
-        counts.getOrDefault(State.RETRYING, 0L),
-        counts.getOrDefault(State.FAILED, 0L),
-        isAtMost);
+    return counts;
+  }
+
+  private static JobCounts countsOf(Run run, JobLog log) {
+    long jobs = run.end() - run.first();
+    return switch (stateOf(run)) {
+      case WAITING -> new JobCounts(jobs, 0, 0, 0, run.isNew() && run.first() < log.sparseEnd());
+      case RUNNING -> new JobCounts(0, jobs, 0, 0, false);
+      case RETRYING -> new JobCounts(0, 0, jobs, 0, false);
+      case FAILED -> new JobCounts(0, 0, 0, jobs, false);
+      case FINISHED -> JobCounts.NONE;
+    };
   }
 
   /**
@@ -123,12 +158,16 @@ public final class QueueView {
       }
       PartitionId id = entry.getValue();
       long first = entry.getKey().equals(from.partition) ? from.offset : 0;
-      for (Run run : jobRuns(id, log(id), new OffsetRange(first, Long.MAX_VALUE))) {
-        for (long offset = run.first(); offset < run.end() && stateOf(run) == state; offset++) {
-          if (jobs.size() == limit) {
-            return new Page(jobs, Optional.of(new Cursor(entry.getKey(), offset)));
+      var offsets = new OffsetRange(first, Long.MAX_VALUE);
+      JobLog log = log(id);
+      for (Window page : group.offsets.pages(id).eachPage(first, Long.MAX_VALUE)) {
+        for (Run run : jobRuns(id, page, log, offsets)) {
+          for (long offset = run.first(); offset < run.end() && stateOf(run) == state; offset++) {
+            if (jobs.size() == limit) {
+              return new Page(jobs, Optional.of(new Cursor(entry.getKey(), offset)));
+            }
+            jobs.add(describe(id, offset, run));
           }
-          jobs.add(describe(id, offset, run));
         }
       }
     }
@@ -143,7 +182,13 @@ public final class QueueView {
         .flatMap(head ->
             offset < head.offset()
                 ? Optional.of(new Run(offset, offset + 1, Ended.STATE))
-                : jobRuns(id, log(id), OffsetRange.of(offset)).stream().findFirst())
+                : jobRuns(
+                        id,
+                        group.offsets.pages(id).window(offset, offset),
+                        log(id),
+                        OffsetRange.of(offset))
+                    .stream()
+                    .findFirst())
         .map(run -> describe(id, offset, run));
   }
 
@@ -151,15 +196,16 @@ public final class QueueView {
     return logs.apply(id).orElse(OFFLINE);
   }
 
-  /** The runs within these offsets. A queued offset is a job only while the log has it. */
-  private List<Run> jobRuns(PartitionId id, JobLog log, OffsetRange offsets) {
-    Window window = group.offsets.pages(id).window(offsets.first(), offsets.end());
-    var copy =
-        new SharePartition(
-            window, group.locks.within(id, window.first, window.end), 0, config, wallMs);
+  /** The page's runs within these offsets. A queued offset is a job only while the log has it. */
+  private List<Run> jobRuns(PartitionId id, Window page, JobLog log, OffsetRange offsets) {
+    List<LockedRange> locks = group.locks.within(id, page.first, page.end);
+    List<Run> all =
+        locks.isEmpty()
+            ? storedRuns(page)
+            : new SharePartition(page, locks, 0, config, wallMs).runs();
     long jobsEnd = log.jobsEnd(config);
     List<Run> runs = new ArrayList<>();
-    for (Run run : copy.runs()) {
+    for (Run run : all) {
       boolean isQueued = run.state() instanceof Queued;
       long first = Math.max(Math.max(run.first(), offsets.first()), isQueued ? log.start() : 0);
       long end = Math.min(Math.min(run.end(), offsets.end()), isQueued ? jobsEnd : Long.MAX_VALUE);
@@ -167,6 +213,21 @@ public final class QueueView {
         runs.add(new Run(first, end, run.state()));
       }
     }
+    return runs;
+  }
+
+  /** The runs of a page without locks. This is several times as fast as a working copy. */
+  private List<Run> storedRuns(Window page) {
+    List<Run> runs = new ArrayList<>();
+    long end = page.start;
+    for (DeliveredRange range : page.ranges()) {
+      if (range.first() > end) {
+        runs.add(new Run(end, range.first(), Waiting.NEW));
+      }
+      runs.add(new Run(range.first(), range.end(), JobState.of(range, delay)));
+      end = range.end();
+    }
+    runs.add(new Run(end, page.end, Waiting.NEW));
     return runs;
   }
 
@@ -183,7 +244,7 @@ public final class QueueView {
   private QueuedJobStatus describe(PartitionId id, long offset, Run run) {
     State state = stateOf(run);
     return switch (run.state()) {
-      case Waiting(int attempts) ->
+      case Waiting(int attempts, var _) ->
           new QueuedJobStatus(id, offset, state, attempts, 0, 0, "", Failure.NONE);
       case Running(int attempts, var lock, var _) ->
           new QueuedJobStatus(
@@ -196,14 +257,14 @@ public final class QueueView {
               lock.worker().member(),
               Failure.NONE);
       case Retrying(int attempts, long releasedAtMs) ->
-          // Release times are rounded up.
+          // Release times are rounded up, and the start of a snooze is not stored.
           new QueuedJobStatus(
               id,
               offset,
               state,
               attempts,
-              Math.min(wallMs, releasedAtMs),
-              releasedAtMs + config.shareRetryDelayMs(attempts),
+              Math.clamp(releasedAtMs, 0, wallMs),
+              delay.dueAtMs(attempts, releasedAtMs),
               "",
               Failure.NONE);
       case AwaitingLetter(int attempts, Failure reason) ->

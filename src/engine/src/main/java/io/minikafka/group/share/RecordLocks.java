@@ -28,17 +28,28 @@ final class RecordLocks extends Timed {
 
   /**
    * @param sinceMs the wall clock time at which the worker took the records
+   * @param durationMs the lock duration at that time, by which the worker times its renewals
    * @param claim what is stored of the lock; null if a restart ends it
    */
-  record Lock(Worker worker, long sinceMs, long deadlineMs, SendState send, @Nullable Claim claim) {
+  record Lock(
+      Worker worker,
+      long sinceMs,
+      int durationMs,
+      long deadlineMs,
+      SendState send,
+      @Nullable Claim claim) {
     Lock until(long atMs) {
-      return new Lock(worker, sinceMs, atMs, send, claim);
+      return new Lock(worker, sinceMs, durationMs, atMs, send, claim);
     }
 
-    /** Keeps the claim, so that a renewal writes nothing. */
+    /**
+     * Lasts the longer of the two durations, because the worker does not know of a shorter one yet.
+     * It keeps the claim, so that a renewal writes nothing.
+     */
     Lock renewedAs(Lock next) {
+      long untilMs = next.deadlineMs + Math.max(0, durationMs - next.durationMs);
       return new Lock(
-          next.worker, sinceMs, next.deadlineMs, next.send, claim == null ? next.claim : claim);
+          next.worker, sinceMs, durationMs, untilMs, next.send, claim == null ? next.claim : claim);
     }
   }
 
@@ -218,7 +229,7 @@ final class RecordLocks extends Timed {
     int lockMs = context.table.config(group.name).shareLockMs();
     moveDeadlines(lock ->
         lock.deadlineMs <= context.nowMs && group.member(lock.worker.member()) != null
-            ? lock.send.lockStartMs(context.nowMs) + lockMs
+            ? lock.send.lockStartMs(context.nowMs) + Math.max(lock.durationMs, lockMs)
             : lock.deadlineMs);
     new DeliveryRules(context, group).release(lock -> lock.deadlineMs <= context.nowMs);
     earliestDeadlineMs = all().mapToLong(Lock::deadlineMs).min().orElse(Long.MAX_VALUE);

@@ -5,7 +5,9 @@ import io.minikafka.group.Checks;
 import io.minikafka.group.EventContext;
 import io.minikafka.group.FailedArchive.Summary;
 import io.minikafka.group.FailedRecords;
+import io.minikafka.group.FairShare;
 import io.minikafka.group.Footprint;
+import io.minikafka.group.PagedCommit;
 import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.record.FailedRange;
@@ -18,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Sends dead letters back to their group. It makes the original records available to this group
@@ -27,7 +31,7 @@ import java.util.Set;
  */
 final class RedriveRules {
   /** Limits the ranges of marked letters too, because every change rewrites all of them. */
-  private static final int MAX_RANGES = FairShare.MAX_DEFERRED_RANGES;
+  private static final int MAX_RANGES = FairShare.MAX_UNPAGED_RANGES;
 
   static final GroupResult MOVED =
       new GroupResult.Refused(
@@ -57,14 +61,7 @@ final class RedriveRules {
     group.offsets.saveRedriven(context, request.letters(), marks);
     remove(request.letters(), request.done(), request.archived());
     var delivery = new DeliveryRules(context, group);
-    request
-        .records()
-        .forEach((id, ranges) ->
-            delivery.change(
-                id,
-                OffsetRange.spanning(ranges),
-                partition ->
-                    ranges.forEach(range -> partition.reopen(range.first(), range.end()))));
+    request.records().forEach((id, ranges) -> reopen(delivery, id, ranges));
     return new GroupResult.Done();
   }
 
@@ -81,13 +78,29 @@ final class RedriveRules {
     request
         .records()
         .forEach((id, ranges) ->
-            delivery.change(
+            reopen(
+                delivery,
                 id,
-                OffsetRange.spanning(ranges),
-                partition ->
-                    remove(id, ranges, request.archived())
-                        .forEach(range -> partition.reopen(range.first(), range.end()))));
+                remove(id, ranges, request.archived()).stream().map(OffsetRange::of).toList()));
     return new GroupResult.Done();
+  }
+
+  /** Ranges that lie close together share a working copy, so none unpacks many pages. */
+  private void reopen(DeliveryRules delivery, PartitionId id, List<OffsetRange> ranges) {
+    Map<Long, List<OffsetRange>> nearby =
+        ranges.stream()
+            .collect(
+                Collectors.groupingBy(
+                    range -> range.first() / SharePartition.MAX_SKIPPED_OFFSETS,
+                    TreeMap::new,
+                    Collectors.toList()));
+    for (List<OffsetRange> some : nearby.values()) {
+      delivery.change(
+          id,
+          OffsetRange.spanning(some),
+          partition -> some.forEach(range -> partition.reopen(range.first(), range.end())));
+      group.countRequeue();
+    }
   }
 
   GroupResult on(FailureRequest.AddLetters request) {
@@ -190,11 +203,16 @@ final class RedriveRules {
       Map<PartitionId, List<OffsetRange>> reopened, long otherGrowth) {
     long growth = otherGrowth;
     for (var entry : reopened.entrySet()) {
-      if (group.offsets.pages(entry.getKey()).rangeCount() >= MAX_RANGES) {
+      PagedCommit pages = group.offsets.pages(entry.getKey());
+      // FairShare limits the retries, each of which usually has a finished range beside it.
+      int ofRetries = context.table.hasQueueFormat() ? 2 * pages.deferredCount() : 0;
+      int ranges = pages.rangeCount() - ofRetries;
+      if (ranges >= MAX_RANGES) {
+        // A waiting redrive takes a change of this number for the progress of the workers.
         return Checks.refuse(
             BrokerError.LIMIT_REACHED,
-            "%s has too many unfinished records; repeat this when the workers have caught up"
-                .formatted(context.table.topics.title(entry.getKey())));
+            "%s has too many unfinished records, in %d ranges; its workers must catch up first"
+                .formatted(context.table.topics.title(entry.getKey()), ranges));
       }
       growth += Footprint.ofDeliveries(2 * entry.getValue().size());
     }

@@ -37,6 +37,13 @@ final class ShareGroup extends Group {
   final RecordLocks locks;
   final RetryTimer retries = new RetryTimer(this);
   final DeliveryRate rate = new DeliveryRate();
+  final Turns turns = new Turns();
+
+  /**
+   * Changes with each redrive and reset, which makes the preview of a purge stale. It is not
+   * stored, so it also changes with each load, and never takes a value twice.
+   */
+  long requeues;
 
   /** The fetches that wait for records, oldest first. Only current members have parked fetches. */
   final SequencedSet<ParkedFetch> parked = new LinkedHashSet<>();
@@ -57,6 +64,11 @@ final class ShareGroup extends Group {
   ShareGroup(GroupTable table, String name) {
     super(table, name);
     this.locks = new RecordLocks(this, table.deadlines);
+    countRequeue();
+  }
+
+  void countRequeue() {
+    requeues = table.nextNumber();
   }
 
   static GroupRecord groupRecord(String name, long epoch, long emptySinceMs) {
@@ -180,6 +192,7 @@ final class ShareGroup extends Group {
     }
     members.keySet().forEach(id -> renew(id, context.nowMs));
     replayed.addAll(members.keySet());
+    countRequeue();
     new StartOffsets(context, this).startAddedPartitions();
     offsets.partitions().forEach(new DeliveryStore(context, this)::restoreLocks);
     rate.startEmpty(config().shareMaxRate(), context.nowMs);
@@ -228,6 +241,7 @@ final class ShareGroup extends Group {
     locks.removeIf(id -> offsets.head(id).isEmpty());
     locks.partitions().stream().filter(partitions::contains).forEach(store::dropLocks);
     changed.addAll(partitions);
+    countRequeue();
     if (isInUse()) {
       nextEpoch(context, reason);
     }

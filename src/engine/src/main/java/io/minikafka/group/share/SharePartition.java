@@ -58,7 +58,11 @@ final class SharePartition {
   static final int MAX_SKIPPED_OFFSETS = 1000;
 
   /** Consecutive offsets in the same state. */
-  record Run(long first, long end, JobState state) {}
+  record Run(long first, long end, JobState state) {
+    boolean isNew() {
+      return state.equals(Waiting.NEW);
+    }
+  }
 
   final Window window;
 
@@ -91,7 +95,7 @@ final class SharePartition {
     this.maxLocks = config.shareMaxRecordLocks() - lockCount + RecordLocks.count(locks);
     states.put(window.start, Waiting.NEW);
     Deque<LockedRange> unplaced = new ArrayDeque<>(locks);
-    window.ranges.forEach(range -> load(range, unplaced));
+    window.ranges().forEach(range -> load(range, unplaced));
   }
 
   /**
@@ -128,7 +132,7 @@ final class SharePartition {
               "The member does not hold offset %d. Its lock may have expired."
                   .formatted(entry.getKey()));
         }
-        entry.setValue(running.acknowledge(one.action(), renewed, delay));
+        entry.setValue(running.acknowledge(one, renewed, delay));
       }
     }
     return Optional.empty();
@@ -226,13 +230,13 @@ final class SharePartition {
 
   /**
    * The lowest offset that is available, or that an ordered queue must wait for. See {@link
-   * #acquire} for {@code takesNew}.
+   * #acquire} for the parameters.
    */
-  OptionalLong firstAvailable(boolean takesNew) {
+  OptionalLong firstAvailable(long from, boolean takesNew) {
     for (Run run : runs()) {
-      if ((run.state instanceof Waiting(int attempts) && (takesNew || attempts > 0))
-          || blocksLater(run)) {
-        return OptionalLong.of(run.first);
+      boolean isAvailable = run.state instanceof Waiting && (takesNew || !run.isNew());
+      if (run.end > from && (isAvailable || blocksLater(run))) {
+        return OptionalLong.of(Math.max(from, run.first));
       }
     }
     return OptionalLong.empty();
@@ -254,40 +258,65 @@ final class SharePartition {
   }
 
   /**
-   * Locks the lowest available offsets below {@code logEnd}. Unlike in Kafka, finished records do
-   * not count against the lock limit, so one slow record does not stop the partition.
+   * Locks the lowest available jobs among these offsets. Unlike in Kafka, finished records do not
+   * count against the lock limit, so one slow record does not stop the partition.
+   *
+   * <p>A Kafka client gets {@linkplain #isSuspect suspect} jobs alone. An HTTP worker gets as few
+   * of them, and other jobs for its remaining slots.
    *
    * @param takesNew false to acquire only records that were delivered before
    */
-  List<DeliveredRange> acquire(Lock lock, long logEnd, int maxRecords, boolean takesNew) {
-    List<DeliveredRange> locked = new ArrayList<>();
+  void acquire(Lock lock, OffsetRange offsets, int maxRecords, boolean takesNew) {
+    boolean isHttp = lock.worker().hasToken();
+
     // The lock limit also applies to retries, because more of them than it allows can become due
     // together.
     long wanted = Math.clamp(maxLocks - count(Running.class::isInstance), 0, maxRecords);
-    long free = takesNew ? maxLocks - countInFlight() : 0;
+    long spaceForNew = isHttp ? wanted : maxLocks - countInFlight();
+    long free = takesNew ? spaceForNew : 0;
     long skipped = 0;
     for (Run run : runs()) {
-      if (wanted == 0 || run.first >= logEnd || skipped > MAX_SKIPPED_OFFSETS || blocksLater(run)) {
+      if (wanted == 0
+          || run.first >= offsets.end()
+          || skipped > MAX_SKIPPED_OFFSETS
+          || blocksLater(run)) {
         break;
       }
-      int count = run.state.attempts();
-      long length = Math.min(run.end, logEnd) - run.first;
-      if (!(run.state instanceof Waiting waiting) || (count == 0 && free <= 0)) {
-        skipped += locked.isEmpty() ? 0 : length;
-      } else if (isSuspect(count)) {
-        return locked.isEmpty()
-            ? List.of(
-                start(
-                    run.first, Math.min(wanted, suspectLength(count, length)), waiting.take(lock)))
-            : locked;
-      } else {
-        long taken = Math.min(length, count == 0 ? Math.min(wanted, free) : wanted);
-        locked.add(start(run.first, taken, waiting.take(lock)));
-        wanted -= taken;
-        free -= count == 0 ? taken : 0;
+      long first = Math.max(run.first, offsets.first());
+      long length = Math.max(0, Math.min(run.end, offsets.end()) - first);
+      long taken = 0;
+      if (length > 0 && run.state instanceof Waiting waiting) {
+        boolean isSuspect = isSuspect(waiting.attempts());
+        long allowed = run.isNew() ? Math.clamp(free, 0, length) : length;
+        if (isSuspect) {
+          allowed = acquired.isEmpty() ? suspectLength(waiting.attempts(), length) : 0;
+        }
+        taken = Math.min(wanted, allowed);
+        if (taken > 0) {
+          start(first, taken, waiting.take(lock));
+        }
+        if (isSuspect && !isHttp) {
+          break;
+        }
       }
+      wanted -= taken;
+      free -= run.isNew() ? taken : 0;
+      skipped += acquired.isEmpty() ? 0 : length - taken;
     }
-    return locked;
+  }
+
+  boolean hasAcquiredSuspects() {
+    return !acquired.isEmpty() && isSuspect(acquired.getFirst().count() - 1);
+  }
+
+  /** Whether retries were acquired first, but are fewer than the worker wants. */
+  boolean retriesLeaveSlots(int wanted) {
+    long retries =
+        acquired.stream()
+            .takeWhile(range -> range.count() > 1)
+            .mapToLong(DeliveredRange::length)
+            .sum();
+    return retries > 0 && retries < wanted;
   }
 
   /**
@@ -303,7 +332,7 @@ final class SharePartition {
     }
     long free = maxLocks - countInFlight();
     for (Run run : runs()) {
-      if (run.first == range.first() && run.state.equals(Waiting.NEW) && free > 0) {
+      if (run.first == range.first() && run.isNew() && free > 0) {
         long length = Math.min(free, Math.min(run.end, range.end()) - run.first);
         long end = start(run.first, length, Waiting.NEW.take(lock)).end();
         return Optional.of(new OffsetRange(run.first, end));
@@ -316,7 +345,7 @@ final class SharePartition {
    * Whether records with this delivery count are suspected of crashing their workers. Such records
    * are delivered apart from others.
    */
-  boolean isSuspect(int count) {
+  private boolean isSuspect(int count) {
     return count >= firstSuspectCount();
   }
 
@@ -364,7 +393,7 @@ final class SharePartition {
   List<DeliveredRange> deliveries() {
     List<DeliveredRange> ranges = new ArrayList<>();
     for (Run run : runs()) {
-      if (run.state.attempts() > 0) {
+      if (!run.isNew()) {
         ranges.add(run.state.toRange(run.first, run.end));
       }
     }
