@@ -182,14 +182,18 @@ final class Engine {
     if (!restoreIfEmpty()) {
       return false;
     }
-    if (clusterPorts == null) {
-      NewDeployment.checkIfEmpty(storage.disk(), resources.directory());
+    boolean isNew = NewDeployment.isEmpty(storage.disk(), resources.directory());
+    if (isNew) {
+      NewDeployment.check();
     }
     var assembly = new Assembly(resources, storage);
     LogDirectory openedLogs = assembly.openLogs(this::storageFailed);
     logs = Optional.of(openedLogs);
     var marks = new DataMarks(settings, resources.dependencies().isGiven());
     marks.check(openedLogs.meta(), resources.directory());
+    if (isNew) {
+      marks.storeSecurity(openedLogs.meta());
+    }
     openedLogs.gateFormats(storage.formats());
     StartupFormat.raise(openedLogs);
     var losses = new LossRecovery(openedLogs, bucket);

@@ -56,7 +56,7 @@ class DataMarksTest {
   }
 
   @Test
-  void aStartThatFailsChangesNoMark() {
+  void aStartThatFailsClearsNoMark() {
     assertThrows(StartRefused.class, () -> serve(dir, "security.enabled", "true"));
     serve(dir);
 
@@ -64,6 +64,24 @@ class DataMarksTest {
     assertRefused(
         "cannot create the topic", dir, with(OPEN, "topics", "t:1:remote.storage.enable=true"));
     assertRefused(HAD_SECURITY, dir);
+  }
+
+  @Test
+  void aSecuredFirstStartThatFailsLeavesTheMark() {
+    assertRefused(
+        "cannot create the topic", dir, with(SECURED, "topics", "t:1:remote.storage.enable=true"));
+
+    assertRefused(HAD_SECURITY, dir);
+    serve(dir, SECURED);
+    serve(dir, OPEN);
+  }
+
+  @Test
+  void aFailedAttemptToSecureOpenDataLeavesItOpen() {
+    serve(dir);
+    assertRefused(
+        "cannot create the topic", dir, with(SECURED, "topics", "t:1:remote.storage.enable=true"));
+    serve(dir);
   }
 
   @Test

@@ -47,6 +47,7 @@ public final class DataMarks {
     Optional<ByteBuffer> read(String name) throws IOException;
   }
 
+  private final Mark security;
   private final List<Mark> marks;
   private final Predicate<String> isGiven;
 
@@ -55,14 +56,16 @@ public final class DataMarks {
    */
   public DataMarks(BrokerSettings settings, Predicate<String> isGiven) {
     this.isGiven = isGiven;
+    this.security =
+        new Mark(
+            "had-security",
+            StoredValue.PREFIX + "acls",
+            SecuritySettings.ENABLED,
+            settings.security().enabled(),
+            "has served with security, which is not set now: add its security settings, including -Dminikafka.security.enabled=true, or open it to every client with -Dminikafka.security.enabled=false");
     this.marks =
         List.of(
-            new Mark(
-                "had-security",
-                StoredValue.PREFIX + "acls",
-                SecuritySettings.ENABLED,
-                settings.security().enabled(),
-                "has served with security, which is not set now: add its security settings, including -Dminikafka.security.enabled=true, or open it to every client with -Dminikafka.security.enabled=false"),
+            security,
             new Mark(
                 DirectorySnapshot.BUCKET_MARK,
                 DirectorySnapshot.OWNER_KEYS,
@@ -99,24 +102,35 @@ public final class DataMarks {
   }
 
   /**
-   * Call it just before serving, so that a start that fails changes no mark. A mark that cannot be
-   * written, as on a full disk, is left to the next start. Blocks.
+   * Call it as soon as a new deployment has its first file. Even if this start then fails, the next
+   * one finds data and skips the checks of {@link NewDeployment}, so only the mark can keep it from
+   * serving everyone. Blocks.
+   */
+  public void storeSecurity(MetaStore meta) {
+    store(security, meta);
+  }
+
+  /**
+   * Call it just before serving, so that a start that fails changes no older data's marks. Blocks.
    */
   public void store(MetaStore meta) {
-    for (Mark mark : marks) {
-      try {
-        Optional<MetaStore.Versioned> stored = meta.read(mark.name);
-        boolean isCurrent =
-            stored.isPresent()
-                ? stored.get().value().equals(flag(mark.isOn))
-                : !mark.isOn && read(meta, mark.evidence).isEmpty();
-        if (!isCurrent) {
-          long version = stored.map(MetaStore.Versioned::version).orElse(0L);
-          var _ = meta.replaceFromReserve(mark.name, flag(mark.isOn), version);
-        }
-      } catch (IOException e) {
-        LOG.log(Level.WARNING, "Cannot update {0}: {1}", meta.place(mark.name), e.getMessage());
+    marks.forEach(mark -> store(mark, meta));
+  }
+
+  /** A mark that cannot be written, as on a full disk, is left to the next start. */
+  private static void store(Mark mark, MetaStore meta) {
+    try {
+      Optional<MetaStore.Versioned> stored = meta.read(mark.name);
+      boolean isCurrent =
+          stored.isPresent()
+              ? stored.get().value().equals(flag(mark.isOn))
+              : !mark.isOn && read(meta, mark.evidence).isEmpty();
+      if (!isCurrent) {
+        long version = stored.map(MetaStore.Versioned::version).orElse(0L);
+        var _ = meta.replaceFromReserve(mark.name, flag(mark.isOn), version);
       }
+    } catch (IOException e) {
+      LOG.log(Level.WARNING, "Cannot update {0}: {1}", meta.place(mark.name), e.getMessage());
     }
   }
 

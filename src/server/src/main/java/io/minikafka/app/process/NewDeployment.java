@@ -23,13 +23,11 @@ public final class NewDeployment {
 
   private NewDeployment() {}
 
-  /** Calls {@link #check} unless a broker or a restore has used the directory. Blocks. */
-  public static void checkIfEmpty(Disk disk, Path directory) {
+  /** Whether no broker and no restore has used the directory. Blocks. */
+  public static boolean isEmpty(Disk disk, Path directory) {
     var restore = new Restore(disk, directory);
     try {
-      if (!restore.hasData() && !restore.isIncomplete()) {
-        check();
-      }
+      return !restore.hasData() && !restore.isIncomplete();
     } catch (IOException e) {
       throw DataDirectory.refused(directory, e);
     }
