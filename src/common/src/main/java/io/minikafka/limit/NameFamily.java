@@ -134,6 +134,11 @@ public final class NameFamily {
     return members.count > 1 && members.count >= total / 8;
   }
 
+  /** Whether it has several names, and more than half of all. */
+  public boolean isMajority() {
+    return members.count > 1 && members.count > total / 2;
+  }
+
   /** How many names it had when it was found. */
   long count() {
     return members.count;

@@ -66,6 +66,7 @@ record LoadedGroups(Groups groups, List<Step> steps, Status.Loaded loaded, long 
     long wallMs = dependencies.wallClock().millis();
     Groups groups = result.groups();
     groups.useFormat(dependencies.topics().formatVersion());
+    groups.useLogs(dependencies::logStart, dependencies::highWatermark);
     List<Step> steps = new ArrayList<>();
     steps.add(tombstones(result.leftOut()));
     steps.add(groups.opened(dependencies.topics().view(), run, nowMs, wallMs));

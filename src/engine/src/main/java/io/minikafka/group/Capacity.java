@@ -7,11 +7,8 @@ import io.minikafka.limit.LimitUse;
 import io.minikafka.limit.NameFamily;
 import io.minikafka.limit.SharedLimit;
 import io.minikafka.result.BrokerError;
-import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -148,11 +145,10 @@ public final class Capacity {
     }
     long leastBytes = context.bytesBefore - MAX_EXTRA_EVICTION_BYTES;
     Holder holder = holder(nearestSetting());
-    for (Iterator<Group> next = evictionOrder(context.wallMs); next.hasNext(); ) {
+    for (Group group : table.eviction.sorted(evictable(), context.wallMs)) {
       if (isWithin(targetBytes, targetGroups) || table.bytes() <= leastBytes) {
         break;
       }
-      Group group = next.next();
       context.tell(
           new GroupNews.GroupEvicted(
               group.name, group.offsets.commits.size(), group.lastUsedMs(), holder));
@@ -168,22 +164,14 @@ public final class Capacity {
   }
 
   /**
-   * The largest family's groups and then the others, each least recently used first. The event's
-   * own group must not come first because of its name.
+   * Groups without members that have no offsets, or only offsets past their retention, except the
+   * queues that the {@link EvictionPolicy} protects.
    */
-  private Iterator<Group> evictionOrder(long nowMs) {
-    NameFamily family = table.largestFamily.get();
-    Predicate<Group> first = group -> group.lastUsedMs() < nowMs && family.contains(group.name);
-    List<Group> byAge = evictable().sorted(Comparator.comparingLong(Group::lastUsedMs)).toList();
-    return Stream.concat(byAge.stream().filter(first), byAge.stream().filter(first.negate()))
-        .iterator();
-  }
-
-  /** Groups without members that have no offsets, or only offsets past their retention. */
   private Stream<Group> evictable() {
     return table.groups.values().stream()
         .filter(group -> isAbandoned(group) || (!group.isInUse() && group.offsets.isEmpty()))
-        .filter(group -> table.transactions.ofGroup(group.name).isEmpty());
+        .filter(group -> table.transactions.ofGroup(group.name).isEmpty())
+        .filter(group -> !table.eviction.protects(group));
   }
 
   boolean isAbandoned(Group group) {

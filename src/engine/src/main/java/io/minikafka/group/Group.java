@@ -105,7 +105,7 @@ public abstract class Group extends Timed {
     context.writeConfig(name, values);
   }
 
-  /** Deletes the offsets that it has in these partitions. Their topics still count as used. */
+  /** Deletes the offsets that it has in these partitions. See {@link UsedTopics#remember}. */
   void deleteOffsets(EventContext context, List<PartitionId> partitions) {
     List<PartitionId> stored =
         partitions.stream().distinct().filter(offsets.commits::containsKey).toList();

@@ -35,6 +35,8 @@ public final class GroupTable {
 
   final LargestFamily largestFamily = new LargestFamily(this::findLargestFamily);
 
+  final EvictionPolicy eviction = new EvictionPolicy(this);
+
   /** The name of the group that was created last. */
   String newestGroup = "";
 
@@ -145,6 +147,7 @@ public final class GroupTable {
     long growth = bytes - bytesBefore;
     if (growth != 0) {
       largestFamily.changed();
+      eviction.groupsChanged();
       if (!(record.key() instanceof GroupRecord.ConfigKey)) {
         group(name).ifPresent(group -> group.recordBytes += growth);
       }

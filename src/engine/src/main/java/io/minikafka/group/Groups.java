@@ -58,6 +58,11 @@ public final class Groups {
     table.formatVersion = version;
   }
 
+  /** Lets eviction see which queues have unfinished jobs. Until then, any queue may have some. */
+  public void useLogs(GroupEvent.LogStarts starts, GroupEvent.LogEnds ends) {
+    table.eviction.useLogs(starts, ends);
+  }
+
   /** Takes one record of the offsets log; the very same change that {@link #on} makes for it. */
   public void replay(GroupRecord record) {
     if (open) {

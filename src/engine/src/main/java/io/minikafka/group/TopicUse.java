@@ -12,10 +12,11 @@ import java.util.UUID;
 import java.util.function.ToLongFunction;
 
 /**
- * What groups have done in a topic, as seen by a group that is about to start there. It is valid
- * for one event.
+ * What groups have done in a topic, as seen by a share group that is about to start there. It is
+ * valid for one event.
  *
- * <p>The safe start in a partition is the first of these that exists:
+ * <p>Only share groups decide the safe start, because a consumer group may have read jobs without
+ * running them. The safe start in a partition is the first of these that exists:
  *
  * <ol>
  *   <li>The offset at which the group itself was deleted.
@@ -30,7 +31,8 @@ public final class TopicUse {
   private final long group;
   private final ToLongFunction<PartitionId> logStart;
   private final List<Progress> deleted;
-  private final List<Progress> existing = new ArrayList<>();
+  private final List<Progress> queues = new ArrayList<>();
+  private final List<Progress> readers = new ArrayList<>();
 
   // The unfinished offsets of the steps 1 to 3, by partition.
   private final Map<Integer, Long> own = new HashMap<>();
@@ -49,25 +51,37 @@ public final class TopicUse {
     for (Group other : context.table.groups.values()) {
       List<PartitionId> read =
           other.offsets.commits.keySet().stream().filter(id -> id.topicId().equals(topic)).toList();
-      for (Progress one : UsedTopics.progress(other, Progress.MERGED, read)) {
-        existing.add(one);
-        if (context.capacity.isAbandoned(other)) {
-          unused.merge(one.partition(), one.unfinished(), Math::max);
-        } else {
-          inUse.merge(one.partition(), one.unfinished(), Math::min);
-        }
+      List<Progress> progress = UsedTopics.progress(other, Progress.MERGED, read);
+      if (other.isShareGroup()) {
+        progress.forEach(one -> addQueue(one, context.capacity.isAbandoned(other)));
+      } else {
+        readers.addAll(progress);
       }
     }
   }
 
+  private void addQueue(Progress one, boolean isAbandoned) {
+    queues.add(one);
+    if (isAbandoned) {
+      unused.merge(one.partition(), one.unfinished(), Math::max);
+    } else {
+      inUse.merge(one.partition(), one.unfinished(), Math::min);
+    }
+  }
+
   /**
-   * Whether a group may have finished a record that still exists. A backup does not know what was
-   * finished after it, so any record of a restored topic counts.
+   * Whether a share group may have finished a record that still exists. A backup does not know what
+   * was finished after it, so any record of a restored topic counts.
    */
-  public boolean isUsed(boolean hasRecords) {
+  public boolean isUsedByQueue(boolean hasRecords) {
     return (hasRecords && TopicIds.isRestored(topic))
-        || existing.stream().anyMatch(this::hasFinishedRecord)
+        || queues.stream().anyMatch(this::hasFinishedRecord)
         || deleted.stream().anyMatch(this::hasFinishedRecord);
+  }
+
+  /** Whether a consumer group has read a record that still exists. */
+  public boolean isUsedByReader() {
+    return readers.stream().anyMatch(this::hasFinishedRecord);
   }
 
   /** Whether the group itself was deleted after it had finished a record that still exists. */

@@ -17,8 +17,10 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * Keeps the {@link Progress} of groups whose offsets were deleted, so that a deletion does not make
- * their topics look unused to {@link TopicUse}. A topic has one record, which ends with the topic.
+ * Keeps the {@link Progress} of share groups whose offsets were deleted, so that a deletion does
+ * not make their topics look unused to {@link TopicUse}. A topic has one record, which ends with
+ * the topic. Release 0.13.0 also stored consumer groups. Their entries look the same, and still
+ * count.
  *
  * <p>A record tells the last {@link #MAX_GROUPS} groups apart, and merges earlier ones. It merges
  * more of them while all records exceed a sixteenth of the groups' memory. A deletion is never
@@ -53,7 +55,7 @@ final class UsedTopics {
 
   /** Call this before deleting the group's offsets in these partitions. */
   void remember(EventContext context, Group group, Collection<PartitionId> partitions) {
-    if (!context.table.hasQueueFormat()) {
+    if (!group.isShareGroup() || !context.table.hasQueueFormat()) {
       return;
     }
     long id = Progress.idOf(group.name);

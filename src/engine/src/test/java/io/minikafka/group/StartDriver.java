@@ -75,6 +75,7 @@ final class StartDriver {
   void restart() {
     groups = new Groups(GroupProtocols.ALL, limits, TestLimits.TRANSACTIONS);
     groups.useFormat(format);
+    groups.useLogs(_ -> OptionalLong.of(logStart), _ -> OptionalLong.of(logEnd));
     log.values().stream().filter(loses.negate()).forEach(groups::replay);
     keep(groups.opened(TopicsView.of(List.of(topic)), Optional.empty(), nowMs, nowMs));
   }
@@ -129,6 +130,16 @@ final class StartDriver {
    */
   GroupResult.@Nullable Refused work(
       String group, boolean http, int number, int jobs, Predicate<Long> accepts) {
+    return work(group, http, number, jobs, accepts, Acknowledgement.Action.FINISH);
+  }
+
+  GroupResult.@Nullable Refused work(
+      String group,
+      boolean http,
+      int number,
+      int jobs,
+      Predicate<Long> chosen,
+      Acknowledgement.Action action) {
     Worker worker = http ? Worker.withToken("m", new UUID(0, ++tokens)) : new Worker("m", 1);
     PartitionId id = partition(number);
     var demand =
@@ -145,8 +156,8 @@ final class StartDriver {
     List<Acknowledgement> acks =
         acquired.ranges().getOrDefault(id, List.of()).stream()
             .flatMap(range -> LongStream.range(range.first(), range.end()).boxed())
-            .filter(accepts)
-            .map(offset -> new Acknowledgement(offset, offset + 1, Acknowledgement.Action.FINISH))
+            .filter(chosen)
+            .map(offset -> new Acknowledgement(offset, offset + 1, action))
             .toList();
     var close =
         new ShareRequest.Fetch(
@@ -160,7 +171,14 @@ final class StartDriver {
     return send(group, new StartQueue("t", Optional.ofNullable(start), this::bounds, false));
   }
 
-  /** Sets the offsets of both partitions. */
+  /** Like {@link #reset}, and then makes it a share group. */
+  void resetQueue(String group, long offset) {
+    reset(group, offset);
+    heartbeat(group, ShareRequest.Heartbeat.JOIN);
+    heartbeat(group, ShareRequest.Heartbeat.LEAVE);
+  }
+
+  /** Sets the offsets of both partitions. A new group is a consumer group. */
   void reset(String group, long offset) {
     var changes =
         topic.partitionIds().stream()

@@ -83,6 +83,7 @@ class StartSimulationTest {
     private final Map<String, Model> models = new HashMap<>();
     private final Random random;
     private final long seed;
+    private long readerOffset = -1;
 
     World(long seed) {
       this.seed = seed;
@@ -92,7 +93,7 @@ class StartSimulationTest {
     void step() {
       String name = NAMES.get(random.nextInt(NAMES.size()));
       boolean exists = models.containsKey(name) && !models.get(name).deleted;
-      switch (random.nextInt(20)) {
+      switch (random.nextInt(21)) {
         case 0, 1, 2 -> driver.logEnd += random.nextInt(6);
         case 3 -> driver.logStart = random.nextLong(driver.logStart, driver.logEnd + 1);
         case 4 -> driver.restart();
@@ -101,6 +102,7 @@ class StartSimulationTest {
         case 9 -> reset(name);
         case 10, 11 -> declare(name, exists);
         case 12 -> replaceTopic();
+        case 13 -> read();
         default -> work(name, exists);
       }
     }
@@ -112,10 +114,22 @@ class StartSimulationTest {
       }
     }
 
+    /** A consumer group moves or is deleted, which must not change where a queue starts. */
+    private void read() {
+      if (readerOffset >= 0 && random.nextBoolean()) {
+        driver.delete("reader");
+        readerOffset = -1;
+      } else {
+        readerOffset = random.nextLong(driver.logStart, driver.logEnd + 1);
+        driver.reset("reader", readerOffset);
+      }
+    }
+
     private void replaceTopic() {
       if (random.nextInt(5) == 0) {
         driver.replaceTopic(new UUID(1, random.nextLong()));
         models.clear();
+        readerOffset = -1;
       }
     }
 
@@ -124,7 +138,7 @@ class StartSimulationTest {
       if (driver.offsets(name).equals(List.of(driver.logEnd, driver.logEnd))) {
         return;
       }
-      driver.reset(name, driver.logEnd);
+      driver.resetQueue(name, driver.logEnd);
       started(name, List.of(driver.logEnd, driver.logEnd));
     }
 
@@ -142,7 +156,9 @@ class StartSimulationTest {
     private void work(String name, boolean exists) {
       boolean http = random.nextBoolean();
       int partition = random.nextInt(2);
-      boolean isUsed = models.values().stream().anyMatch(one -> one.hasHistory(driver.logStart));
+      boolean isUsed =
+          readerOffset > driver.logStart
+              || models.values().stream().anyMatch(one -> one.hasHistory(driver.logStart));
       List<Long> safe = List.of(safeStart(name, 0), safeStart(name, 1));
       BitSet accepted = new BitSet();
       Predicate<Long> accepts =

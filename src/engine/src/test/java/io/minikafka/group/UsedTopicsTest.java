@@ -1,5 +1,6 @@
 package io.minikafka.group;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -14,7 +15,6 @@ import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.share.ShareRequest;
 import io.minikafka.group.share.StartQueue;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -34,8 +34,42 @@ class UsedTopicsTest {
   }
 
   @Test
+  void firstKafkaQueueRunsWhatAReaderHasRead() {
+    driver.reset("peek", 100);
+    assertEquals(List.of(0L, 0L), kafkaStart("mailers"));
+  }
+
+  @Test
+  void deletedReaderLeavesNoTrace() {
+    driver.reset("peek", 100);
+    driver.delete("peek");
+    assertTrue(admitsHttp("first"));
+    assertEquals(List.of(0L, 0L), driver.offsets("first"));
+  }
+
+  @Test
+  void readerDoesNotMoveARenamedOrMistypedQueue() {
+    driver.resetQueue("old", 40);
+    driver.reset("behind", 5);
+    assertEquals(List.of(40L, 40L), kafkaStart("typo"));
+    List.of("old", "typo", "behind").forEach(driver::delete);
+    driver.reset("ahead", 100);
+    assertEquals(List.of(40L, 40L), kafkaStart("renamed"));
+  }
+
+  @Test
+  void refusalOffersTheEarliestStartOnlyIfNoQueueHasRunTheJobs() {
+    driver.reset("peek", 100);
+    assertTrue(refusal("new").endsWith("group reset new --topic t --to-earliest"), refusal("new"));
+    driver.resetQueue("mailers", 10);
+    assertTrue(refusal("new").endsWith("group reset new --topic t --to-latest"), refusal("new"));
+    driver.delete("mailers");
+    assertTrue(refusal("new").endsWith("group reset new --topic t --to-latest"), refusal("new"));
+  }
+
+  @Test
   void historyThatRetentionHasDeletedRefusesNobody() {
-    driver.reset("a", 10);
+    driver.resetQueue("a", 10);
     driver.logStart = 9;
     assertFalse(admitsHttp("b"));
     driver.logStart = 10;
@@ -44,12 +78,12 @@ class UsedTopicsTest {
 
   @Test
   void deletedOrAbandonedGroupDoesNotHoldNewOnesBack() {
-    driver.reset("abandoned", 3);
+    driver.resetQueue("abandoned", 3);
     driver.nowMs += StartDriver.RETENTION_MS;
-    driver.reset("typo", 5);
+    driver.resetQueue("typo", 5);
     driver.delete("typo");
-    driver.reset("slow", 80);
-    driver.reset("fast", 90);
+    driver.resetQueue("slow", 80);
+    driver.resetQueue("fast", 90);
     assertEquals(List.of(80L, 80L), kafkaStart("new"));
     List.of("new", "slow", "fast").forEach(driver::delete);
     assertEquals(List.of(90L, 90L), kafkaStart("newer"));
@@ -58,7 +92,7 @@ class UsedTopicsTest {
   @Test
   void partitionWhoseOffsetWasDeletedContinuesThere() {
     assertTrue(admitsHttp("a"));
-    driver.reset("a", 40);
+    driver.resetQueue("a", 40);
     driver.ask(new GroupEvent.DeleteOffsets(1, "a", List.of(driver.partition(1)), false));
     assertEquals(List.of(40L), driver.offsets("a"));
     driver.restart();
@@ -66,32 +100,18 @@ class UsedTopicsTest {
   }
 
   @Test
-  void expiredAndEvictedOffsetsStillUseTheTopic() {
-    driver.reset("expires", 10);
-    driver.nowMs += StartDriver.RETENTION_MS;
-    driver.tell(new GroupEvent.Sweep(_ -> OptionalLong.of(0), _ -> OptionalLong.of(100)));
-    assertEquals(List.of(), driver.offsets("expires"));
-    assertFalse(admitsHttp("new"));
-
+  void evictedQueueStillUsesTheTopic() {
     driver = withRecords(1, 1 << 20);
-    driver.reset("evicted", 10);
+    driver.resetQueue("evicted", 100);
     driver.nowMs += StartDriver.RETENTION_MS;
     driver.heartbeat("new", ShareRequest.Heartbeat.JOIN);
     assertEquals(List.of(), driver.offsets("evicted"));
-    assertEquals(List.of(10L, 10L), kafkaStart("new"));
-  }
-
-  @Test
-  void offsetThatAKafkaClientDeletesStillUsesTheTopic() {
-    driver.reset("consumer", 10);
-    driver.send("consumer", new KafkaOffsetDelete(driver.topic.partitionIds()));
-    assertEquals(List.of(), driver.offsets("consumer"));
-    assertFalse(admitsHttp("new"));
+    assertEquals(List.of(100L, 100L), kafkaStart("new"));
   }
 
   @Test
   void truncationLowersTheOffsetsOfDeletedGroups() {
-    driver.reset("a", 90);
+    driver.resetQueue("a", 90);
     driver.delete("a");
     driver.tell(new GroupEvent.PartitionOpened(driver.partition(1), _ -> 50));
     assertEquals(List.of(90L, 50L), kafkaStart("a"));
@@ -102,7 +122,7 @@ class UsedTopicsTest {
     for (long maxBytes : List.of(1L << 20, 8_000L)) {
       driver = withRecords(100, maxBytes);
       for (int i = 1; i <= 50; i++) {
-        driver.reset("g" + i, 100 - i);
+        driver.resetQueue("g" + i, 100 - i);
         driver.delete("g" + i);
       }
       long bytes = driver.groups.memoryBytes();
@@ -122,7 +142,7 @@ class UsedTopicsTest {
   void nothingIsStoredBeforeTheUpgradeIsFinalized() {
     driver.format = FormatVersion.QUEUES - 1;
     driver.restart();
-    driver.reset("a", 10);
+    driver.resetQueue("a", 10);
     assertFalse(admitsHttp("b"));
     driver.delete("a");
     assertTrue(driver.log.values().stream().noneMatch(GroupRecord.UsedTopic.class::isInstance));
@@ -134,7 +154,7 @@ class UsedTopicsTest {
     driver.replaceTopic(TopicIds.forRestoreOf(original).findFirst().orElseThrow());
     assertTrue(admitsHttp("a"));
     driver.logEnd = 1;
-    assertFalse(admitsHttp("b"));
+    assertTrue(refusal("b").endsWith("--to-latest"), refusal("b"));
   }
 
   @Test
@@ -142,7 +162,7 @@ class UsedTopicsTest {
     driver.heartbeat("late", ShareRequest.Heartbeat.JOIN);
     driver.replaceTopic(new UUID(2, 2));
     driver.logEnd = 10;
-    driver.reset("consumer", 10);
+    driver.resetQueue("consumer", 10);
     assertEquals(List.of(0L, 0L), kafkaStart("late"));
   }
 
@@ -171,6 +191,10 @@ class UsedTopicsTest {
     var driver = new StartDriver(maxGroups, maxBytes);
     driver.logEnd = 100;
     return driver;
+  }
+
+  private String refusal(String group) {
+    return requireNonNull(driver.work(group, true, 0, 1, _ -> false)).message();
   }
 
   private boolean admitsHttp(String group) {

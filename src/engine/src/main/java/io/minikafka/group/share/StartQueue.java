@@ -17,12 +17,26 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Gives a share group its first offsets in a topic, and creates the group if necessary. A file that
- * declares the queue is applied again and again, so this never moves a group that has offsets in
- * the topic, and never restarts one that was deleted after it had run jobs there.
+ * Starts a queue that a file declares: it gives a share group its first offsets in a topic, and
+ * creates the group if necessary.
  *
- * @param start if it is empty, the group starts as its first HTTP worker would
- * @param logs as in {@link ShareRequest.Demand}
+ * <p>The same file is applied again and again, so a repetition must neither run a job twice nor
+ * skip one. The first of these cases that applies decides:
+ *
+ * <ol>
+ *   <li>The group has offsets in the topic. They stay as they are.
+ *   <li>The group was deleted after it had run jobs in the topic. It is not started, and a warning
+ *       tells the operator how to continue it.
+ *   <li>No start is given or configured, and another group has used the topic. The request is
+ *       refused, because only the operator knows whether the old jobs should run.
+ *   <li>The group is configured to start at an age. Its first worker starts it, because finding
+ *       that offset reads the log.
+ *   <li>Otherwise the group starts at the earliest or the latest offsets.
+ * </ol>
+ *
+ * @param start the declared start. If it is empty, {@code share.auto.offset.reset} applies, and
+ *     without that config the group starts at the earliest offsets.
+ * @param logs returns the offsets of a partition's log, or empty if the partition is offline
  */
 public record StartQueue(
     String topic,
@@ -31,8 +45,11 @@ public record StartQueue(
     boolean validateOnly)
     implements GroupRequest {
   /**
-   * @param start the one that was used; empty if the group was left as it is
-   * @param warning why a group without offsets was left so; otherwise empty
+   * The response to a request that was not refused.
+   *
+   * @param start the start that the group was given; empty if the request changed nothing
+   * @param offsets the first offsets that the group was given
+   * @param warning why a deleted group was not started again; otherwise empty
    */
   public record Started(Optional<OffsetReset> start, Map<PartitionId, Long> offsets, String warning)
       implements GroupResult.ProtocolResult {
@@ -60,6 +77,8 @@ public record StartQueue(
     Optional<OffsetReset> chosen =
         start.or(() -> StartOffsets.offsetReset(context.table.config(group), true));
     boolean isLatest = chosen.orElse(null) instanceof OffsetReset.Latest;
+    // The broker forgets the names of long-deleted groups, and this group may be one of them. That
+    // doubt stops only a start that could repeat their jobs, which the latest offsets cannot.
     if (isLatest ? at.use().hasRun() : at.use().mayHaveRun()) {
       return Started.nothing("not starting a queue that may have run before. " + at.choice());
     }
@@ -78,7 +97,8 @@ public record StartQueue(
         return new GroupResult.Refused(
             BrokerError.PARTITION_OFFLINE, context.table.topics.title(id) + " is offline");
       }
-      // A group that was deleted before it finished a job keeps its backlog.
+      // A group that was deleted before it finished a job returns to its old offsets, because the
+      // end of the log would skip the jobs that were waiting for it.
       long latest = at.use().deletedAt(id).orElse(at.log(id).stable());
       offsets.put(id, Math.max(at.log(id).start(), isLatest ? latest : 0));
     }
@@ -87,6 +107,7 @@ public record StartQueue(
             new Started(chosen.or(() -> Optional.of(new OffsetReset.Earliest())), offsets, ""));
   }
 
+  /** Creates the group with these offsets. Returns the refusal if they do not fit in memory. */
   private Optional<GroupResult> store(
       EventContext context, String group, Map<PartitionId, Long> offsets) {
     List<PartitionId> partitions = List.copyOf(offsets.keySet());

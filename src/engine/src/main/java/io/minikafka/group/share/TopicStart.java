@@ -53,9 +53,15 @@ final class TopicStart {
     return use;
   }
 
+  /** Whether a group of any kind may have finished a record that still exists. */
   boolean isUsed() {
-    return use()
-        .isUsed(topic.partitionIds().stream().map(this::log).anyMatch(at -> at.end() > at.start()));
+    return isUsedByQueue() || use().isUsedByReader();
+  }
+
+  private boolean isUsedByQueue() {
+    boolean hasRecords =
+        topic.partitionIds().stream().map(this::log).anyMatch(at -> at.end() > at.start());
+    return use().isUsedByQueue(hasRecords);
   }
 
   /**
@@ -70,10 +76,10 @@ final class TopicStart {
   }
 
   /**
-   * Ends with a command that is safe to copy: it repeats no history, and skips no backlog of a
-   * deleted group. Names no other group, because the caller may not be allowed to know them. Does
-   * not suggest {@code share.auto.offset.reset}, which outlives the group and would repeat its jobs
-   * later.
+   * Ends with a command that is safe to copy: it repeats no job that a queue has run, and skips no
+   * backlog that only readers have seen, or that a deleted group has left. Names no other group,
+   * because the caller may not be allowed to know them. Does not suggest {@code
+   * share.auto.offset.reset}, which outlives the group and would repeat its jobs later.
    */
   String choice() {
     // Members that work in other topics would block the reset, which leaves their jobs alone.
@@ -87,6 +93,10 @@ final class TopicStart {
                 topic.name());
     List<PartitionId> deleted =
         topic.partitionIds().stream().filter(id -> use().deletedAt(id).isPresent()).toList();
+    if (deleted.isEmpty() && !isUsedByQueue()) {
+      return "Group '%s' is new to topic '%s', which a consumer group has read, but no queue has run. Choose its start: --to-latest skips the waiting jobs, and this runs them all: %s --to-earliest"
+          .formatted(group, topic.name(), reset);
+    }
     if (deleted.isEmpty()) {
       return "Group '%s' is new to topic '%s', whose jobs may have run in another group. Check the group's name, or choose its start: --to-earliest runs every job, and this only new ones: %s --to-latest"
           .formatted(group, topic.name(), reset);

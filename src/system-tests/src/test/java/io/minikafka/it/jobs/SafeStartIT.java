@@ -91,7 +91,9 @@ class SafeStartIT {
     for (String key : keys) {
       post("topics/letters/records?key=" + key, "finished");
     }
-    ok("group reset clerks --topic letters --to-latest --yes");
+    Path file = dir.resolve("clerks.yaml");
+    Files.writeString(file, "groups: [{name: clerks, topics: letters, start: latest}]");
+    ok("apply -f " + file);
     for (String key : keys) {
       post("topics/letters/records?key=" + key, key);
     }
@@ -101,6 +103,17 @@ class SafeStartIT {
     assertTrue(error.matches("(?s).*deleted at 0:[1-6], 1:[1-6] .*"), error);
     runCommandIn(error);
     assertEquals(keys, work("clerks", "letters").stream().sorted().toList());
+  }
+
+  @Test
+  void firstQueueRunsTheJobsThatAReaderHasSeen() throws Exception {
+    for (String topic : List.of("notes", "memos")) {
+      send(topic, "a", "b");
+      ok("group reset peek --topic %s --to-latest --yes".formatted(topic));
+    }
+    assertEquals(List.of("a", "b"), consumeUpTo("b", "typists", "notes"));
+    runCommandIn(refused("filers", "memos"));
+    assertEquals(List.of("a", "b"), work("filers", "memos"));
   }
 
   @Test
