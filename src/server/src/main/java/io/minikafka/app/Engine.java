@@ -219,7 +219,7 @@ final class Engine {
     Schedules madeSchedules = assembly.makeSchedules(madeTopics, openedLogs);
     schedules = Optional.of(madeSchedules);
     administration.useSchedules(madeSchedules);
-    administration.useCoordinator(madeCoordinator);
+    administration.useCoordinator(madeCoordinator, resources.threads().timers());
     // Before the startup topics, which may enable schema validation.
     var registry = SchemaRegistrySetup.builtIn(resources, openedLogs, madeTopics);
     if (bucket != null && registry.isPresent()) {

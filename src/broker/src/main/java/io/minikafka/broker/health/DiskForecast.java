@@ -5,6 +5,7 @@ import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.Counted;
 import io.minikafka.broker.HealthSources;
+import io.minikafka.broker.topics.JobWarnings;
 import io.minikafka.membership.Capacity;
 import io.minikafka.membership.ClusterStatus;
 import io.minikafka.partition.AppendTimeLookup;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
  * it. The rates come from the append times in the logs, so they need no sampling and survive a
  * restart. Blocks.
  */
-record DiskForecast(HealthSources sources, boolean hasBucket, Access access) {
+record DiskForecast(HealthSources sources, boolean hasBucket, Access access, JobWarnings jobs) {
   private static final long HOUR_MS = 3_600_000;
   private static final long DAY_MS = 24 * HOUR_MS;
   private static final long HORIZON_MS = 365 * DAY_MS;
@@ -97,7 +98,8 @@ record DiskForecast(HealthSources sources, boolean hasBucket, Access access) {
                 ms < 2 * DAY_MS ? Counted.of(ms / HOUR_MS, "hour") : Counted.of(ms / DAY_MS, "day"),
                 Amounts.size(freeBytes));
     if (!access.seesTopic(name) || !access.allows(DESCRIBE_CONFIGS, TOPIC, name)) {
-      return Check.RETENTION.risky(when, "Shorten retention or add space.");
+      return Check.RETENTION.risky(
+          when, StorageChecks.freeSpace(jobs, sources.topics(), StorageChecks.SHORTEN_RETENTION));
     }
     return Check.RETENTION
         .risky(
@@ -107,9 +109,16 @@ record DiskForecast(HealthSources sources, boolean hasBucket, Access access) {
                     name,
                     Amounts.size((long) (most.bytesPerMs * DAY_MS)),
                     most.usage.isUnlimited() ? " and keeps its records forever" : ""),
-            "Add space, or run 'minikafka topic alter %s --config %sretention.ms=TIME'."
-                .formatted(name, isTiered(most.usage.topic) ? "local." : ""))
+            fix(most.usage.topic))
         .about(name);
+  }
+
+  /** A shorter local retention only moves records to the bucket. */
+  private String fix(Topic topic) {
+    String shorten =
+        "Add space, or run 'minikafka topic alter %s --config %sretention.ms=TIME'."
+            .formatted(topic.name(), isTiered(topic) ? "local." : "");
+    return isTiered(topic) ? shorten : StorageChecks.freeSpace(jobs, List.of(topic), shorten);
   }
 
   private boolean isTiered(Topic topic) {

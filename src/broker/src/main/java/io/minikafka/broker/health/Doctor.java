@@ -12,6 +12,7 @@ import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.HealthSources;
 import io.minikafka.broker.SingleNodeAdministration;
 import io.minikafka.broker.schedule.ScheduleStatus;
+import io.minikafka.broker.topics.JobWarnings;
 import io.minikafka.caller.Caller;
 import io.minikafka.membership.ClusterStatus;
 import io.minikafka.result.BrokerError;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Runs every check that applies to the setup and that the caller may see. One use per object. */
 public final class Doctor {
@@ -147,7 +149,7 @@ public final class Doctor {
     add(
         Check.RETENTION,
         status,
-        new DiskForecast(sources, controls.bucket().isPresent(), access)::check);
+        new DiskForecast(sources, controls.bucket().isPresent(), access, jobs())::check);
     controls
         .bucket()
         .ifPresent(bucket ->
@@ -163,11 +165,17 @@ public final class Doctor {
 
   private List<Finding> disk(ClusterStatus status) throws IOException {
     Optional<String> whyFull = whyFull();
-    List<Finding> found = new ArrayList<>(StorageChecks.disk(status, whyFull));
+    Supplier<String> fix =
+        () -> StorageChecks.freeSpace(jobs(), sources.topics(), StorageChecks.SHORTEN_RETENTION);
+    List<Finding> found = new ArrayList<>(StorageChecks.disk(status, whyFull, fix));
     if (whyFull.isEmpty()) {
       sources.writeFailure().ifPresent(why -> found.add(StorageChecks.failedWrite(why, access)));
     }
     return found;
+  }
+
+  private JobWarnings jobs() {
+    return controls.topics().jobWarnings(access);
   }
 
   /** The reason quotes a setting. */

@@ -7,6 +7,7 @@ import io.minikafka.Counted;
 import io.minikafka.broker.BucketStatus;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.HealthSources;
+import io.minikafka.broker.topics.JobWarnings;
 import io.minikafka.membership.Capacity;
 import io.minikafka.membership.ClusterStatus;
 import io.minikafka.security.acl.Access;
@@ -15,13 +16,17 @@ import io.minikafka.topic.Topic;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Checks the logs, and the disk, cluster, bucket and backups that hold them. May block. */
 final class StorageChecks {
+  static final String SHORTEN_RETENTION = "Shorten retention or add space.";
+
   /** As in the alert in deploy/k8s. */
   private static final int DISK_LOW_PERCENT = 20;
 
@@ -106,12 +111,16 @@ final class StorageChecks {
         .toList();
   }
 
-  /** For a single broker, the cluster's space is that of its volume. A bucket has no size. */
-  static List<Finding> disk(ClusterStatus status, Optional<String> whyFull) {
-    String fix = "Shorten retention or add space.";
+  /**
+   * For a single broker, the cluster's space is that of its volume. A bucket has no size.
+   *
+   * @param fix is called only if there is a finding
+   */
+  static List<Finding> disk(ClusterStatus status, Optional<String> whyFull, Supplier<String> fix) {
     if (whyFull.isPresent()) {
       return List.of(
-          Check.DISK.broken("The disk is full, so producers fail: " + whyFull.get() + ".", fix));
+          Check.DISK.broken(
+              "The disk is full, so producers fail: " + whyFull.get() + ".", fix.get()));
     }
     if (status.bucket().isPresent()) {
       return List.of();
@@ -128,7 +137,17 @@ final class StorageChecks {
                 percent < DISK_FULL_PERCENT,
                 "Only %s (%d%%) of the disk is free. Producers fail when it is full."
                     .formatted(Amounts.size(space.freeBytes()), percent),
-                fix));
+                fix.get()));
+  }
+
+  /** Advises a shorter retention of these topics only if that deletes no job. Blocks. */
+  static String freeSpace(JobWarnings jobs, Collection<Topic> topics, String shorten) {
+    return jobs.jobsIn(topics)
+        .join()
+        .map(
+            "Add space. A shorter retention can delete %s, so first finish or purge those."
+                ::formatted)
+        .orElse(shorten);
   }
 
   /** Free space does not show a lack of inodes, a quota, wrong permissions or a failing disk. */

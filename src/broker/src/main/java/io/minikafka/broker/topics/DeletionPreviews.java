@@ -1,6 +1,8 @@
 package io.minikafka.broker.topics;
 
+import io.minikafka.PartitionId;
 import io.minikafka.broker.data.Locator;
+import io.minikafka.group.share.OffsetRange;
 import io.minikafka.partition.AppendTimeLookup;
 import io.minikafka.partition.NonBlockingReader;
 import io.minikafka.partition.Partition;
@@ -15,8 +17,10 @@ import io.minikafka.topic.TopicEntry;
 import io.minikafka.topic.Topics;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -39,21 +43,24 @@ public final class DeletionPreviews {
 
   /**
    * @param records empty if unknown; an upper bound unless {@code exact}
+   * @param offsets those that can be deleted, for {@link JobWarnings}
    */
   public record Preview(
       OptionalLong records,
       boolean exact,
+      Map<PartitionId, OffsetRange> offsets,
       List<String> loweredConfigs,
       boolean isProtected,
       boolean convertsToSchedule) {
     Preview ofConversion() {
-      return new Preview(records, exact, loweredConfigs, isProtected, true);
+      return new Preview(records, exact, offsets, loweredConfigs, isProtected, true);
     }
   }
 
   /** Records before the offset can be deleted; if {@code exact}, all of them are. */
   private record Cutoff(long offset, boolean exact) {
     static final Cutoff NONE = new Cutoff(0, true);
+    static final Cutoff ANY = new Cutoff(Long.MAX_VALUE, false);
   }
 
   private interface Cutoffs {
@@ -101,18 +108,34 @@ public final class DeletionPreviews {
                   .toList();
           if (changed.own().isSchedule() && !topic.entry().own().isSchedule()) {
             // Every record is deleted once it has run as a job.
-            return count(topic, lowered, _ -> new Cutoff(Long.MAX_VALUE, false)).ofConversion();
+            return count(topic, lowered, _ -> Cutoff.ANY).ofConversion();
           }
           if (lowered.isEmpty()) {
             return count(topic, lowered, _ -> Cutoff.NONE);
           }
           // Only a pass over all keys could tell which records compaction removes.
           boolean compacts = lowered.stream().anyMatch(key -> !key.startsWith("retention."));
-          return count(
-              topic,
-              lowered,
-              one -> compacts ? new Cutoff(Long.MAX_VALUE, false) : beyondLimits(one, after));
+          return count(topic, lowered, one -> compacts ? Cutoff.ANY : beyondLimits(one, after));
         });
+  }
+
+  /** The offsets of these topics that can be deleted once a retention hold ends. */
+  public CompletableFuture<Map<PartitionId, OffsetRange>> ofHold(List<String> names) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          Map<PartitionId, OffsetRange> offsets = new HashMap<>();
+          for (Topic topic : names.stream().flatMap(name -> topics.topic(name).stream()).toList()) {
+            Retention limits = Retention.of(topic.settings().store());
+            for (Partition partition : topic.partitions()) {
+              Optional<Cutoff> cutoff =
+                  cutoff(
+                      partition, one -> limits.compacts() ? Cutoff.ANY : beyondLimits(one, limits));
+              offsets.put(partition.id(), before(cutoff));
+            }
+          }
+          return offsets;
+        },
+        worker);
   }
 
   private Retention underHold(TopicEntry entry) {
@@ -130,23 +153,19 @@ public final class DeletionPreviews {
 
   private static Preview count(Topic topic, List<String> lowered, Cutoffs cutoffs) {
     boolean isProtected = topic.entry().own().forbidsDeletion();
-    var unknown = new Preview(OptionalLong.empty(), false, lowered, isProtected, false);
     var counter = new RecordCounter();
+    Map<PartitionId, OffsetRange> offsets = new HashMap<>();
     long records = 0;
     boolean exact = true;
+    boolean isKnown = true;
     for (Partition partition : topic.partitions()) {
-      Cutoff cutoff;
-      try {
-        cutoff = NonBlockingReader.cachedOnly(() -> cutoffs.of(partition));
-      } catch (IOException _) {
-        return unknown;
-      }
+      Optional<Cutoff> found = cutoff(partition, cutoffs);
+      offsets.put(partition.id(), before(found));
+      Cutoff cutoff = found.orElse(Cutoff.ANY);
       var log = partition.snapshot();
-      if (log.isOffline() && cutoff.offset > 0) {
-        return unknown;
-      }
+      isKnown &= found.isPresent() && !(log.isOffline() && cutoff.offset > 0);
       long to = Math.min(cutoff.offset, log.end());
-      if (to > log.start()) {
+      if (isKnown && to > log.start()) {
         // The counter omits open transactions, whose records would be deleted too.
         OptionalLong counted =
             to <= partition.lastStableOffset()
@@ -156,7 +175,21 @@ public final class DeletionPreviews {
         exact &= cutoff.exact && counted.isPresent();
       }
     }
-    return new Preview(OptionalLong.of(records), exact, lowered, isProtected, false);
+    OptionalLong total = isKnown ? OptionalLong.of(records) : OptionalLong.empty();
+    return new Preview(total, isKnown && exact, offsets, lowered, isProtected, false);
+  }
+
+  /** Empty if the partition cannot be read. */
+  private static Optional<Cutoff> cutoff(Partition partition, Cutoffs cutoffs) {
+    try {
+      return Optional.of(NonBlockingReader.cachedOnly(() -> cutoffs.of(partition)));
+    } catch (IOException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static OffsetRange before(Optional<Cutoff> cutoff) {
+    return new OffsetRange(0, cutoff.orElse(Cutoff.ANY).offset);
   }
 
   /** Records beyond a limit stay until their whole segment is, so they make it an upper bound. */

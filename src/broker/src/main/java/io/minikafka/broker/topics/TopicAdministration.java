@@ -5,6 +5,7 @@ import static io.minikafka.security.acl.Operation.WRITE;
 import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.Counted;
+import io.minikafka.Timers;
 import io.minikafka.audit.Audit;
 import io.minikafka.audit.AuditAction;
 import io.minikafka.broker.api.Feed;
@@ -74,6 +75,7 @@ public final class TopicAdministration {
   private volatile Optional<Schedules> schedules = Optional.empty();
   private volatile Optional<ScheduleConversion> conversion = Optional.empty();
   private volatile Optional<Coordinator> groups = Optional.empty();
+  private volatile Optional<JobWarnings.Source> queues = Optional.empty();
 
   public TopicAdministration(
       Topics topics,
@@ -97,15 +99,20 @@ public final class TopicAdministration {
   }
 
   /** Without this call, no existing topic can become a schedule. */
-  public void useCoordinator(Coordinator coordinator) {
+  public void useCoordinator(Coordinator coordinator, Timers timers) {
     conversion = Optional.of(new ScheduleConversion(coordinator, worker));
     groups = Optional.of(coordinator);
+    queues = Optional.of(new JobWarnings.Source(coordinator, timers));
   }
 
   public ScheduleWarnings scheduleWarnings(Caller caller) {
     boolean isSecured = !caller.principal().equals(Caller.ANONYMOUS);
     return new ScheduleWarnings(
         topics, wallClock, this::scheduleStatus, accessOf(caller), isSecured);
+  }
+
+  public JobWarnings jobWarnings(Access access) {
+    return new JobWarnings(topics, queues, access);
   }
 
   /** Empty unless the topic is a schedule. */

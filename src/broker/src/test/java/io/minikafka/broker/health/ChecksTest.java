@@ -61,7 +61,8 @@ class ChecksTest {
     assertEquals(
         "Cluster: the storage nodes cannot be checked: no quorum",
         StorageChecks.cluster(status).getFirst().message());
-    assertEquals(List.of(UNCHECKED), severities(StorageChecks.disk(status, Optional.empty())));
+    assertEquals(
+        List.of(UNCHECKED), severities(StorageChecks.disk(status, Optional.empty(), () -> "")));
   }
 
   @Test
@@ -175,7 +176,7 @@ class ChecksTest {
             new ClusterStatus.SingleNode(),
             Optional.of(new Capacity(percent, 100)),
             0);
-    return severities(StorageChecks.disk(status, Optional.empty()));
+    return severities(StorageChecks.disk(status, Optional.empty(), () -> ""));
   }
 
   private static List<Finding> holding(long records) {

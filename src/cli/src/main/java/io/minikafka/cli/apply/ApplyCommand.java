@@ -187,7 +187,12 @@ public final class ApplyCommand extends ChangeCommand {
     if (dryRun && output.isTextOnTerminal()) {
       printPlan(steps);
     } else if (dryRun) {
-      steps.forEach(this::report);
+      for (Step step : steps) {
+        report(step);
+        if (step.isDestructive() && step.preview().isPresent()) {
+          step.preview().get().request().warnOfJobs(err());
+        }
+      }
     } else if (Pipeline.run(steps, Step::mayJoin, this::send).orElse(null)
         instanceof Pipeline.Failure<Step>(Step step, IOException cause)) {
       String progress =

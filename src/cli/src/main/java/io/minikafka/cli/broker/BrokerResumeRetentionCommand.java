@@ -4,6 +4,7 @@ import io.minikafka.admin.v1.BrokerServiceResumeRetentionRequest;
 import io.minikafka.cli.command.ConfirmedCommand;
 import io.minikafka.cli.output.JsonObject;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -37,15 +38,19 @@ final class BrokerResumeRetentionCommand extends ConfirmedCommand {
       previewedReasons = response.getHold().getReasonsList();
     }
     boolean held = response.hasHold();
-    List<String> change =
-        validateOnly
-            ? List.of(BrokerText.hold(response.getHold()), "would resume retention now")
-            : List.of("resumed retention");
+    List<String> change = new ArrayList<>();
+    if (validateOnly) {
+      change.add(BrokerText.hold(response.getHold()));
+      change.addAll(response.getJobWarningsList());
+    }
+    change.add(validateOnly ? "would resume retention now" : "resumed retention");
     return new Outcome(
         held,
         new JsonObject()
             .put("wasPaused", held)
-            .putIf(held, "retentionHold", BrokerText.holdJson(response.getHold())),
+            .putIf(held, "retentionHold", BrokerText.holdJson(response.getHold()))
+            .putIf(
+                response.getJobWarningsCount() > 0, "jobWarnings", response.getJobWarningsList()),
         held ? change : List.of("retention is not on hold"));
   }
 }

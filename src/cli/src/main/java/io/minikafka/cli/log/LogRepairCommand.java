@@ -117,7 +117,8 @@ final class LogRepairCommand extends ChangeCommand {
             .put("setAsideBytes", repair.getSetAsideBytes())
             .put("copies", repair.getCopiesList())
             .put("rewrittenFiles", repair.getRewrittenFilesList())
-            .put("removedFiles", repair.getRemovedFilesList()),
+            .put("removedFiles", repair.getRemovedFilesList())
+            .putIf(repair.getJobWarningsCount() > 0, "jobWarnings", repair.getJobWarningsList()),
         describe(repair, isPlan).toArray(String[]::new));
   }
 
@@ -140,6 +141,7 @@ final class LogRepairCommand extends ChangeCommand {
         .getRewrittenFilesList()
         .forEach(name -> lines.add("  %s %s rewritten".formatted(name, was)));
     repair.getRemovedFilesList().forEach(name -> lines.add("  %s %s deleted".formatted(name, was)));
+    repair.getJobWarningsList().forEach(warning -> lines.add("  " + warning));
     repair.getScheduleWarningsList().forEach(warning -> lines.add("  " + warning));
     if (isPlan && count > 0) {
       admin

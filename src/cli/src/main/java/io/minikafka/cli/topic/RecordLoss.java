@@ -11,6 +11,7 @@ import io.minikafka.cli.command.AdminOption;
 import io.minikafka.cli.command.CallFailedException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -107,9 +108,19 @@ public final class RecordLoss {
             + preview
                 .map(RecordLoss::text)
                 .orElse("this may delete records; the broker did not report how many"));
+    jobWarnings().forEach(warning -> out.println("  " + warning));
     if (preview.filter(DeletionPreview::getDeletionProtected).isPresent()) {
       out.println("  the topic is protected from deletion, but that does not protect its records");
     }
+  }
+
+  /** For a preview whose standard output is read by a program, and so has no place for these. */
+  public void warnOfJobs(PrintWriter err) {
+    jobWarnings().forEach(warning -> err.println("warning: " + warning));
+  }
+
+  private List<String> jobWarnings() {
+    return preview.<List<String>>map(DeletionPreview::getJobWarningsList).orElse(List.of());
   }
 
   /** For example, "up to 1,000 records". */

@@ -108,6 +108,9 @@ final class TopicAlterCommand extends ChangeCommand {
             stub -> stub.updateConfig(request.toBuilder().setExpectedTopicId(topicId).build()));
     RestoreText.warn(err(), answer.getUndoWarning());
     warnings.print(err(), answer.getScheduleWarningsList());
+    if (dryRun && !output.isTextOnTerminal()) {
+      RecordLoss.of(admin, request).warnOfJobs(err());
+    }
     if (output.isJson()) {
       TopicJson.topic(answer.getTopic())
           .put("dryRun", dryRun)
@@ -140,6 +143,7 @@ final class TopicAlterCommand extends ChangeCommand {
           "turn %s into a schedule, which runs its records as jobs and cannot be undone"
               .formatted(topic));
     }
+    loss.warnOfJobs(err());
     // A script may lower a limit that no record has reached yet, as it does for a new topic.
     return loss.isZero()
         || consent.isGiven(spec, "change %s, which can delete %s".formatted(topic, loss.amount()));

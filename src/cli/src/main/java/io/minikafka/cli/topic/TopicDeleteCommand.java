@@ -63,6 +63,8 @@ final class TopicDeleteCommand extends ChangeCommand {
         printResult(TopicJson.topic(found).put("dryRun", true), "would delete " + inWords(found));
         if (output.isTextOnTerminal()) {
           RecordLoss.of(admin, request).print(out());
+        } else {
+          RecordLoss.of(admin, request).warnOfJobs(err());
         }
       }
       return 0;
@@ -90,6 +92,8 @@ final class TopicDeleteCommand extends ChangeCommand {
       if (consent.asks()) {
         losses.add(RecordLoss.of(admin, validated.getLast()));
         losses.getLast().print(out());
+      } else if (!consent.yes) {
+        RecordLoss.of(admin, request).warnOfJobs(err());
       }
     }
     losses.removeIf(RecordLoss::isZero);

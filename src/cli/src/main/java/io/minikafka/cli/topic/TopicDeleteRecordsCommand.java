@@ -52,6 +52,9 @@ final class TopicDeleteRecordsCommand extends ChangeCommand {
         admin.call(stub -> stub.deleteRecords(request(dryRun)));
     RestoreText.warn(err(), answer.getUndoWarning());
     warnings.print(err(), answer.getScheduleWarningsList());
+    if (dryRun && !output.isTextOnTerminal()) {
+      RecordLoss.of(admin, request(true)).warnOfJobs(err());
+    }
     for (DeleteRecordsResult result : answer.getResultsList()) {
       printResult(
           JsonObject.of(of.topic, result.getPartition())
@@ -83,6 +86,8 @@ final class TopicDeleteRecordsCommand extends ChangeCommand {
       loss.checkUndo(out());
     } else if (loss.isZero()) {
       return true;
+    } else {
+      loss.warnOfJobs(err());
     }
     return consent.isGiven(
         spec, "delete %s of %s-%d".formatted(loss.amount(), of.topic, of.partition));

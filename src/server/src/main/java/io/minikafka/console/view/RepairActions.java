@@ -96,6 +96,7 @@ public final class RepairActions {
             repair.getAction() == RepairAction.REPAIR_ACTION_CUT
                 ? "Records that arrive before you confirm are removed too."
                 : "")
+        .warnings(effect.getJobWarningsList())
         .warnings(effect.getScheduleWarningsList())
         .command(
             new ShellCommand("log repair " + option + repair.getOffset(), repair.getTopic())

@@ -155,6 +155,7 @@ public final class TopicActions {
                 .add("Now", Cell.text(TopicViews.readable(before)))
                 .add("Afterwards", Cell.text(after)))
         .warnings(deletes ? List.of(RecordLoss.text(response.getPreview())) : List.of())
+        .warnings(response.getPreview().getJobWarningsList())
         .warnings(response.getScheduleWarningsList())
         .command(command)
         .review(request.form())
@@ -245,7 +246,9 @@ public final class TopicActions {
             .addTargetsBuilder()
             .setPartition(one.getPartition())
             .setBeforeOffset(before < 0 ? one.getHighWatermark() : before));
-    var response = topics(request).deleteRecords(delete.clone().setValidateOnly(true).build());
+    var validation =
+        delete.clone().setValidateOnly(true).setPreviewMode(PreviewMode.PREVIEW_MODE_COUNT);
+    var response = topics(request).deleteRecords(validation.build());
     var results = response.getResultsList();
     if (results.stream()
         .allMatch(
@@ -262,6 +265,7 @@ public final class TopicActions {
             "They are in %s. Without a bucket, this cannot be undone."
                 .formatted(Counted.grouped(partitions.size(), "partition")))
         .text(before < 0 ? "Records that arrive from now on are kept." : "")
+        .warnings(response.getPreview().getJobWarningsList())
         .warnings(response.getScheduleWarningsList())
         .script(
             partitions.size() == 1
@@ -298,6 +302,7 @@ public final class TopicActions {
                     preview.getRestorable()
                         ? "You can restore it while the bucket's history has it. If the bucket is down, the records since its last recovery point are lost."
                         : "It cannot be undone."))
+        .warnings(preview.getPreview().getJobWarningsList())
         .warnings(preview.getScheduleWarningsList())
         .command(new ShellCommand("topic delete", name))
         .carry(Dialog.TOPIC_ID, preview.getTopic().getId())
@@ -312,7 +317,9 @@ public final class TopicActions {
 
   private static TopicServiceDeleteResponse delete(Request request, boolean validateOnly) {
     var delete = TopicServiceDeleteRequest.newBuilder().setName(request.name());
-    if (!validateOnly) {
+    if (validateOnly) {
+      delete.setPreviewMode(PreviewMode.PREVIEW_MODE_COUNT);
+    } else {
       delete.setExpectedTopicId(request.field(Dialog.TOPIC_ID));
     }
     return topics(request).delete(delete.setValidateOnly(validateOnly).build());

@@ -22,8 +22,10 @@ import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.HealthSources;
 import io.minikafka.broker.health.Check;
 import io.minikafka.broker.health.Doctor;
+import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.caller.Caller;
 import io.minikafka.directory.FormatVersion;
+import io.minikafka.directory.HeldDeletions;
 import io.minikafka.frontend.grpc.call.CallContext;
 import io.minikafka.frontend.grpc.call.Calls;
 import io.minikafka.frontend.grpc.convert.BrokerMessages;
@@ -36,6 +38,7 @@ import io.minikafka.security.acl.Access;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Uni;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -160,15 +163,31 @@ public class BrokerGrpcService implements BrokerService {
   @Override
   public Uni<BrokerServiceResumeRetentionResponse> resumeRetention(
       BrokerServiceResumeRetentionRequest request) {
-    return ask(
-        (broker, caller) ->
-            broker.resumeRetention(
-                caller, request.getExpectedReasonsList(), request.getValidateOnly()),
-        held -> {
-          var response = BrokerServiceResumeRetentionResponse.newBuilder();
-          held.map(BrokerMessages::hold).ifPresent(response::setHold);
-          return response.build();
-        });
+    return calls.ask(
+        (controls, caller) ->
+            controls
+                .broker()
+                .resumeRetention(
+                    caller, request.getExpectedReasonsList(), request.getValidateOnly())
+                .thenCompose(result ->
+                    result.compose(
+                        held -> resumed(controls, caller, held, request.getValidateOnly()))),
+        response -> response);
+  }
+
+  private static CompletableFuture<Result<BrokerServiceResumeRetentionResponse>> resumed(
+      ControlPlane controls, Caller caller, Optional<HeldDeletions> held, boolean validateOnly) {
+    var response = BrokerServiceResumeRetentionResponse.newBuilder();
+    held.map(BrokerMessages::hold).ifPresent(response::setHold);
+    if (!validateOnly || held.isEmpty()) {
+      return CompletableFuture.completedFuture(Result.done(response.build()));
+    }
+    TopicAdministration topics = controls.topics();
+    return topics
+        .previews()
+        .ofHold(held.get().topics())
+        .thenCompose(topics.jobWarnings(controls.security().access(caller))::ofOffsets)
+        .thenApply(warnings -> Result.done(response.addAllJobWarnings(warnings).build()));
   }
 
   private <T, A> Uni<A> ask(

@@ -16,6 +16,7 @@ import io.minikafka.admin.v1.LogServiceVerifyResponse;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.logs.LogAdministration;
 import io.minikafka.broker.logs.SegmentPage;
+import io.minikafka.broker.topics.JobWarnings;
 import io.minikafka.caller.Caller;
 import io.minikafka.frontend.grpc.call.Calls;
 import io.minikafka.frontend.grpc.call.ThrottledFeed;
@@ -23,6 +24,7 @@ import io.minikafka.frontend.grpc.convert.LogMessages;
 import io.minikafka.frontend.grpc.convert.PageToken;
 import io.minikafka.frontend.grpc.convert.TailMessages;
 import io.minikafka.frontend.http.BrokerAccess;
+import io.minikafka.group.share.OffsetRange;
 import io.minikafka.result.Futures;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
@@ -127,23 +129,37 @@ public class LogGrpcService implements LogService {
                     "action is %d, must be 1 (skip) or 2 (cut)"
                         .formatted(request.getActionValue())));
           }
-          return Futures.map(
-              controls
-                  .logs()
-                  .repair(
-                      caller,
-                      topic,
-                      TopicPrecondition.ofId(request.getExpectedTopicId()),
-                      request.getPartition(),
-                      action.get(),
-                      request.getOffset(),
-                      request.getValidateOnly()),
-              repair ->
-                  LogMessages.repaired(repair).toBuilder()
-                      .setTopicId(topicId)
-                      .addAllScheduleWarnings(warnings));
+          JobWarnings jobs = controls.topics().jobWarnings(controls.security().access(caller));
+          var repaired =
+              Futures.map(
+                  controls
+                      .logs()
+                      .repair(
+                          caller,
+                          topic,
+                          TopicPrecondition.ofId(request.getExpectedTopicId()),
+                          request.getPartition(),
+                          action.get(),
+                          request.getOffset(),
+                          request.getValidateOnly()),
+                  repair ->
+                      LogMessages.repaired(repair).toBuilder()
+                          .setTopicId(topicId)
+                          .addAllScheduleWarnings(warnings));
+          return request.getValidateOnly()
+              ? repaired.thenCompose(result -> result.compose(plan -> warn(request, plan, jobs)))
+              : repaired;
         },
         LogServiceRepairPartitionResponse.Builder::build);
+  }
+
+  private static CompletableFuture<Result<LogServiceRepairPartitionResponse.Builder>> warn(
+      LogServiceRepairPartitionRequest request,
+      LogServiceRepairPartitionResponse.Builder plan,
+      JobWarnings jobs) {
+    var lost = new OffsetRange(plan.getLost().getFromOffset(), plan.getLost().getToOffset());
+    return jobs.ofOffsets(request.getTopic(), request.getPartition(), lost)
+        .thenApply(warnings -> Result.done(plan.addAllJobWarnings(warnings)));
   }
 
   @Override

@@ -352,7 +352,7 @@ public class TopicGrpcService implements TopicService {
     return calls.withAccess(access ->
         ask(
             (topics, caller) -> {
-              var messages = new PreviewMessages(topics, mode, access.seesTopic(topic));
+              var messages = new PreviewMessages(topics, mode, access, topic);
               Function<ChangeOutcome<T>, CompletableFuture<Result<A>>> respond =
                   valid ->
                       preview

@@ -22,6 +22,7 @@ import io.minikafka.security.acl.Access;
 import io.minikafka.security.acl.Acl;
 import io.minikafka.security.acl.Operation;
 import io.minikafka.security.acl.ResourceType;
+import io.minikafka.suite.Poll;
 import io.minikafka.topic.SettingChange;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -38,10 +39,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -356,6 +359,7 @@ class DoctorTest {
     assertTrue(
         forecast().matches(".*full within 11 days.*Topic orders grows by 79.* forever.*"),
         forecast());
+    assertTrue(forecast().contains("topic alter orders --config retention.ms=TIME"), forecast());
     setRetention(30 * DAY_MS);
     assertTrue(forecast().contains("full within 11 days"), forecast());
     setRetention(7 * DAY_MS);
@@ -363,6 +367,29 @@ class DoctorTest {
     setRetention(-1);
     broker.moveClock(30 * DAY_MS);
     assertEquals("[]", forecast(), "the topic has stopped growing");
+  }
+
+  @Test
+  void theForecastNamesTheQueuesThatARetentionWouldHarmOnlyToThoseWhoMaySeeThem() throws Exception {
+    broker = EmbeddedBroker.start(data);
+    broker.createTopic("orders", 1);
+    produce("orders", 4);
+    var config =
+        broker.clientConfig("group.id", "secret", "share.acknowledgement.mode", "explicit");
+    var bytes = new ByteArrayDeserializer();
+    try (var worker = new KafkaShareConsumer<>(config, bytes, bytes)) {
+      worker.subscribe(List.of("orders"));
+      Poll.await(() -> !worker.poll(Duration.ofMillis(100)).isEmpty());
+    }
+    broker.restart(SECURED);
+    broker.moveClock(DAY_MS / 2);
+    assertTrue(forecast().contains("can delete unfinished jobs of queue 'secret'"), forecast());
+    assertFalse(forecast().contains("topic alter"), forecast());
+
+    allow(Operation.ALL, ResourceType.TOPIC, "orders");
+    access = broker.controls().security().access(new Caller(1, "alice", "", "127.0.0.1"));
+    assertTrue(forecast().contains("jobs of a queue that you may not see"), forecast());
+    assertFalse(forecast().contains("secret"), forecast());
   }
 
   @Test
@@ -395,7 +422,11 @@ class DoctorTest {
     var space = new Capacity(1_840_000, 8_000_000);
     var status =
         new ClusterStatus("c", 1, List.of(), new ClusterStatus.SingleNode(), Optional.of(space), 0);
-    return new DiskForecast(broker.controls().health().get(), false, access)
+    return new DiskForecast(
+            broker.controls().health().get(),
+            false,
+            access,
+            broker.controls().topics().jobWarnings(access))
         .check(status)
         .toString();
   }
