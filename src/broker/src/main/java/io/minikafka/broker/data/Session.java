@@ -11,7 +11,6 @@ import io.minikafka.codec.Bytes;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.Result;
-import io.minikafka.security.acl.Access;
 import io.minikafka.security.login.Authentication;
 import io.minikafka.security.login.User;
 import io.minikafka.security.quota.Throttle;
@@ -33,7 +32,7 @@ import java.util.function.LongFunction;
  * <p><b>Threads.</b> Unless noted otherwise, call all methods on the connection's thread, where the
  * {@link Peer} runs tasks. Replies arrive on any thread, possibly before the handler returns.
  */
-public class Session {
+public class Session implements Requester {
   private final DataPlane data;
   private final Endpoint endpoint;
   private final Peer peer;
@@ -43,9 +42,6 @@ public class Session {
 
   /** Written by the connection's thread. */
   private volatile Caller caller;
-
-  /** False for a session that lasts for one request. */
-  private final boolean isConnection;
 
   private long recordRequests;
   private long discoveryRequests;
@@ -96,9 +92,7 @@ public class Session {
     }
   }
 
-  protected Session(
-      DataPlane data, Caller caller, Endpoint endpoint, Peer peer, boolean isConnection) {
-    this.isConnection = isConnection;
+  protected Session(DataPlane data, Caller caller, Endpoint endpoint, Peer peer) {
     this.endpoint = endpoint;
     this.data = data;
     this.caller = caller;
@@ -130,16 +124,9 @@ public class Session {
     return slowClientDetector;
   }
 
+  @Override
   public Caller caller() {
     return caller;
-  }
-
-  /**
-   * Returns the caller's permissions, on any thread. Do not cache them, because the client can
-   * reauthenticate with a token that names other user groups.
-   */
-  public Access access() {
-    return data.security().access(caller);
   }
 
   public DepartureFence departureFence() {
@@ -206,15 +193,6 @@ public class Session {
     return delayMs;
   }
 
-  /** Returns how long the quota delays the next fetch. */
-  public int fetchDelayMs() {
-    return fetchThrottle().delayMs(caller.principal());
-  }
-
-  public Throttle fetchThrottle() {
-    return data.security().quotas().fetch();
-  }
-
   /** Reads no further request until the future completes. */
   public void pauseUntil(CompletableFuture<?> future) {
     peer.slowDown(
@@ -231,12 +209,24 @@ public class Session {
         });
   }
 
+  @Override
   public DataPlane data() {
     return data;
   }
 
+  @Override
   public Peer peer() {
     return peer;
+  }
+
+  @Override
+  public boolean isCongested() {
+    return peer.congested();
+  }
+
+  @Override
+  public void ask(LongFunction<GroupEvent> event, Consumer<Reply<GroupResult>> done) {
+    ask(event, done, Reply::answer);
   }
 
   /**
@@ -249,10 +239,6 @@ public class Session {
       Function<GroupResult, Reply<R>> reply) {
     GroupCall<R> call = new GroupCall<>(this, done, reply);
     groupCalls.add(call);
-    if (!isConnection) {
-      data.coordinator().ask(0, event, call);
-      return;
-    }
     data.clients().onGroupRequest(caller);
     data.coordinator().ask(caller.connection(), event, call);
     if (!inGroups) {
@@ -314,6 +300,7 @@ public class Session {
     return recordRequests;
   }
 
+  @Override
   public void countFetchRead() {
     recordRequests++;
   }

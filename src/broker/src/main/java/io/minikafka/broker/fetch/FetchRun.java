@@ -3,7 +3,7 @@ package io.minikafka.broker.fetch;
 import io.minikafka.Timers.Timer;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.DataPlane;
-import io.minikafka.broker.data.Session;
+import io.minikafka.broker.data.Requester;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.Wakeups;
 import io.minikafka.result.BrokerError;
@@ -54,7 +54,7 @@ final class FetchRun<R> {
   private final FetchPlan<R> plan;
   private final List<Partition> watched;
   private final Fetches fetches;
-  private final Session session;
+  private final Requester session;
   private final DataPlane data;
 
   private final Consumer<Reply<R>> done;

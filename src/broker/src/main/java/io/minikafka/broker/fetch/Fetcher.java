@@ -6,7 +6,7 @@ import static io.minikafka.security.acl.ResourceType.TOPIC;
 import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.BufferSource;
 import io.minikafka.broker.data.DataPlane;
-import io.minikafka.broker.data.Session;
+import io.minikafka.broker.data.Requester;
 import io.minikafka.broker.fetch.PreparedFetch.Part;
 import io.minikafka.bucket.BucketException;
 import io.minikafka.codec.Blob;
@@ -144,7 +144,7 @@ public final class Fetcher implements FetchPlan<List<PartitionData>> {
 
   private final DataPlane data;
   private final Fetches fetches;
-  private final Session session;
+  private final Requester session;
   private final List<Position> positions;
   private final FetchEncoder encoder;
   private final boolean converts;

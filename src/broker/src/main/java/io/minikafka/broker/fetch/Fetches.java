@@ -1,7 +1,7 @@
 package io.minikafka.broker.fetch;
 
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.data.Session;
+import io.minikafka.broker.data.Requester;
 import io.minikafka.broker.fetch.Fetcher.Limits;
 import io.minikafka.partition.NonBlockingReader;
 import java.util.ArrayDeque;
@@ -17,7 +17,7 @@ public final class Fetches {
   /** The most reads of one connection that may run on workers at once. */
   private static final int MAX_WORKER_READS = 4;
 
-  final Session session;
+  final Requester session;
   final ParkedFetches shared;
   final FetchTurn turn = new FetchTurn();
   final NativeDivergence divergence = new NativeDivergence();
@@ -36,7 +36,7 @@ public final class Fetches {
   /** Rotates the first partition of each fetch, for fairness. */
   private int rotation;
 
-  public Fetches(Session session, ParkedFetches shared, Replays replays, boolean isConnection) {
+  public Fetches(Requester session, ParkedFetches shared, Replays replays, boolean isConnection) {
     this.session = session;
     this.shared = shared;
     this.coldReader = isConnection ? new NonBlockingReader() : shared.requestReader;
@@ -122,7 +122,7 @@ public final class Fetches {
       while (!reads.isEmpty()
           && workerReads < MAX_WORKER_READS
           && !readAhead.isRunning()
-          && !session.peer().congested()) {
+          && !session.isCongested()) {
         reads.remove().readNow();
       }
     } finally {

@@ -2,7 +2,7 @@ package io.minikafka.broker.fetch;
 
 import io.minikafka.Timers.Timer;
 import io.minikafka.broker.api.BufferPool.Spare;
-import io.minikafka.broker.data.Session;
+import io.minikafka.broker.data.Requester;
 import io.minikafka.partition.Partition;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -45,7 +45,7 @@ final class ReadAhead {
   static final int BACKOFF_FETCHES = 16;
 
   private final Fetches fetches;
-  private final Session session;
+  private final Requester session;
   private final Replays replays;
   private List<Cursor> expected = List.of();
   private long expectedSinceNanos;

@@ -21,13 +21,4 @@ public record JobRequest<H>(
   public JobRequest<H> withoutWait() {
     return new JobRequest<>(group, topic, settlements, maxJobs, 0, describe);
   }
-
-  int errorChars() {
-    return settlements.stream().mapToInt(one -> one.error().length()).sum();
-  }
-
-  JobRequest<H> withoutErrors() {
-    List<Settlement> plain = settlements.stream().map(Settlement::withoutError).toList();
-    return new JobRequest<>(group, topic, plain, maxJobs, waitMs, describe);
-  }
 }

@@ -14,10 +14,6 @@ import java.util.List;
  */
 public record Jobs<H>(
     List<Job<H>> taken, List<Blob> entries, int lockMs, List<Receipt> gone, Runnable giveBack) {
-  static <H> Jobs<H> none(Settlements.Outcome settled) {
-    return new Jobs<>(List.of(), List.of(), settled.lockMs(), settled.gone(), () -> {});
-  }
-
   /** Frees the jobs' bytes. Call it once. */
   public void release() {
     entries.forEach(Blob::release);

@@ -10,14 +10,6 @@ import io.minikafka.group.share.ShareRequest;
  * @param delayMs how long a returned job is snoozed; 0 for any other action
  */
 public record Settlement(Receipt receipt, Action action, String error, long delayMs) {
-  public Settlement(Receipt receipt, Action action, String error) {
-    this(receipt, action, error, 0);
-  }
-
-  Settlement withoutError() {
-    return new Settlement(receipt, action, "", delayMs);
-  }
-
   ShareRequest.Settlement toRequest() {
     return new ShareRequest.Settlement(
         receipt.partition(), receipt.offset(), receipt.token(), action, delayMs);

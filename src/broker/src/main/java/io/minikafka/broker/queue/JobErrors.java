@@ -40,7 +40,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
@@ -66,9 +65,6 @@ public final class JobErrors {
 
   /** Holds the texts of the largest request. The write in flight can have as many again. */
   private static final int MAX_WAITING_BYTES = 768 << 10;
-
-  /** The texts of requests whose settlements await their fsync. More could not be written. */
-  public static final int MAX_RESERVED_CHARS = 2 * MAX_WAITING_BYTES;
 
   /** A lookup reads backward in steps of this many offsets. */
   private static final int STEP_OFFSETS = 4_096;
@@ -110,7 +106,6 @@ public final class JobErrors {
   private final Executor worker;
   private final InstantSource wallClock;
   private final Space space;
-  private final Semaphore unreservedChars = new Semaphore(MAX_RESERVED_CHARS);
 
   // Guarded by this.
   private Map<Integer, BatchBuilder> waiting = new HashMap<>();
@@ -130,15 +125,6 @@ public final class JobErrors {
 
   private static SettingChange set(SettingKey key, Object value) {
     return SettingChange.set(key.key(), value.toString());
-  }
-
-  /** Returns whether a request may hold texts of this length until it calls {@link #release}. */
-  public boolean tryReserve(int chars) {
-    return unreservedChars.tryAcquire(chars);
-  }
-
-  public void release(int chars) {
-    unreservedChars.release(chars);
   }
 
   /**

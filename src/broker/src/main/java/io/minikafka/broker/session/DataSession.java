@@ -13,9 +13,9 @@ public final class DataSession extends Session {
   private final Fetches fetches;
   private final ShareSessions shares;
 
-  DataSession(DataSessions all, Caller caller, Endpoint endpoint, Peer peer, boolean isConnection) {
-    super(all.data(), caller, endpoint, peer, isConnection);
-    this.fetches = new Fetches(this, all.parkedFetches(), all.replays(), isConnection);
+  DataSession(DataSessions all, Caller caller, Endpoint endpoint, Peer peer) {
+    super(all.data(), caller, endpoint, peer);
+    this.fetches = new Fetches(this, all.parkedFetches(), all.replays(), /* isConnection= */ true);
     this.shares = new ShareSessions(this, fetches, all.shareFetches());
   }
 

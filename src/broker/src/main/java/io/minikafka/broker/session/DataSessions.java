@@ -17,14 +17,7 @@ public record DataSessions(
     ShareFetches shareFetches,
     JobErrors jobErrors) {
   public DataSession open(Caller caller, Endpoint endpoint, Session.Peer peer) {
-    return new DataSession(this, caller, endpoint, peer, /* isConnection= */ true);
-  }
-
-  /**
-   * Opens a session that lasts for one request. The coordinator does not track it as a connection.
-   */
-  public DataSession openForRequest(Caller caller, Session.Peer peer) {
-    return new DataSession(this, caller, Endpoint.DEFAULT, peer, /* isConnection= */ false);
+    return new DataSession(this, caller, endpoint, peer);
   }
 
   public boolean isStopping() {

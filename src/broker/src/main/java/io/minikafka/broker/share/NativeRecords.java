@@ -31,7 +31,7 @@ import java.util.function.BiConsumer;
  * Reads exactly the acquired records of one topic, as native entries outside the heap. The fetcher
  * takes them out of Kafka batches on a worker thread, and charges the quota only for them.
  */
-final class NativeRecords implements ShareFormat {
+public final class NativeRecords implements ShareFormat {
   /** The limit of one read. Its first record may be larger. */
   private static final int MAX_BYTES = 1 << 20;
 
@@ -47,7 +47,7 @@ final class NativeRecords implements ShareFormat {
    */
   private static final int MAX_GAPS = 1_000;
 
-  /** The sizes in each topic's last read. A worker's session is too short to keep them. */
+  /** The sizes in each topic's last read. A request is too short to keep them. */
   private static final Map<UUID, ShareRead.Sizes> SIZES =
       Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -57,11 +57,11 @@ final class NativeRecords implements ShareFormat {
   private final BiConsumer<PartitionId, List<RecordView>> onRecords;
 
   /** As many of the wanted records as will probably fit. Giving back others costs an fsync. */
-  final int maxRecords;
+  private final int maxRecords;
 
   private int gaps;
 
-  NativeRecords(
+  public NativeRecords(
       DataPlane data, UUID topic, int wanted, BiConsumer<PartitionId, List<RecordView>> onRecords) {
     this.data = data;
     this.topic = topic;
@@ -72,15 +72,19 @@ final class NativeRecords implements ShareFormat {
   }
 
   @Override
-  public Fetcher.Limits limits(int maxBytes, long overheadBytes, Isolation isolation) {
-    return maxRecords == 1
-        ? new Fetcher.Limits(
-            0, 0, ONE_RECORD_BYTES, overheadBytes, Fetcher.Api.ONE_RECORD, true, isolation)
-        : new Fetcher.Limits(0, 0, MAX_BYTES, overheadBytes, Fetcher.Api.NATIVE, true, isolation);
+  public int maxRecords() {
+    return maxRecords;
   }
 
   @Override
-  public int maxBytes(ShareRead read, boolean wholeBatches) {
+  public Fetcher.Limits limits(long offsets, Isolation isolation) {
+    return maxRecords == 1
+        ? new Fetcher.Limits(0, 0, ONE_RECORD_BYTES, 0, Fetcher.Api.ONE_RECORD, true, isolation)
+        : new Fetcher.Limits(0, 0, MAX_BYTES, 0, Fetcher.Api.NATIVE, true, isolation);
+  }
+
+  @Override
+  public int maxBytes(ShareRead read, boolean hasKafkaBatches) {
     return sizes.bytesFor(read.end - read.first);
   }
 

@@ -2,19 +2,19 @@ package io.minikafka.broker.share;
 
 import io.minikafka.broker.fetch.SessionMemory;
 import io.minikafka.partition.Partition;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The share fetches that have no response yet. A shutdown keeps the coordinator running for them,
- * because each may still have to give back to the coordinator any acquired records that it cannot
- * send. Any thread.
+ * The requests to share groups that have no response yet. A shutdown keeps the coordinator running
+ * for them, because each may still have to give back to the coordinator any acquired records that
+ * it cannot send. Any thread.
  */
 public final class ShareFetches {
   final ShareWatches watches = new ShareWatches();
   final SessionMemory memory;
-  private final Set<ShareFetch> active = ConcurrentHashMap.newKeySet();
+  private final Map<Object, ShareWorker> active = new ConcurrentHashMap<>();
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
   private volatile boolean draining;
 
@@ -28,15 +28,15 @@ public final class ShareFetches {
   }
 
   /**
-   * Registers a fetch. The fetch must check {@link #isDraining} afterwards, so that {@link #drain}
+   * Registers a request. It must check {@link #isDraining} afterwards, so that {@link #drain}
    * cannot miss it.
    */
-  void add(ShareFetch fetch) {
-    active.add(fetch);
+  public void add(Object request, ShareWorker worker) {
+    active.put(request, worker);
   }
 
-  void remove(ShareFetch fetch) {
-    active.remove(fetch);
+  public void remove(Object request) {
+    active.remove(request);
     completeIfDrained();
   }
 
@@ -48,7 +48,7 @@ public final class ShareFetches {
   /** Ends the wait of parked fetches, and completes when every fetch has its response. */
   public CompletableFuture<Void> drain() {
     draining = true;
-    active.forEach(ShareFetch::stopWaiting);
+    active.values().forEach(worker -> worker.client.peer().execute(worker::stopWaiting));
     completeIfDrained();
     return drained;
   }

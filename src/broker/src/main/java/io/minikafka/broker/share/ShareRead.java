@@ -17,7 +17,7 @@ import java.util.Optional;
  * for them. Any difference becomes an adjustment, which tells the coordinator, for example, which
  * offsets have no record or were not sent. Used by one thread at a time.
  */
-final class ShareRead {
+public final class ShareRead {
   /**
    * The average bytes per offset and the largest batch size in the previous read. A read is limited
    * in bytes, so these sizes are used to predict how many bytes the acquired offsets need.

@@ -1,29 +1,19 @@
 package io.minikafka.broker.share;
 
 import io.minikafka.PartitionId;
-import io.minikafka.broker.data.Session;
 import io.minikafka.broker.fetch.SessionMemory;
-import io.minikafka.broker.share.ShareWatches.Watch;
-import io.minikafka.group.GroupEvent;
-import io.minikafka.group.share.ShareRequest;
 import io.minikafka.group.share.Worker;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
  * The partitions that one member of a share group fetches on one connection. They count toward the
- * {@link SessionMemory}. An HTTP request's session has no partitions, and only watches its topic. A
- * session is used only on the connection's thread.
+ * {@link SessionMemory}. A session is used only on the connection's thread.
  */
-public final class ShareSession {
+public final class ShareSession extends ShareWorker {
   private static final int SESSION_BYTES = 400;
 
   /**
@@ -34,29 +24,24 @@ public final class ShareSession {
 
   record Key(String group, String member) {}
 
-  final ShareSessions owner;
-  final Session connection;
-  final String group;
-  final Worker worker;
+  private final ShareSessions owner;
 
   /**
    * The partitions, least recently served first, so that a busy partition cannot starve the others.
    */
   final SequencedSet<PartitionId> partitions = new LinkedHashSet<>();
 
-  final Map<UUID, Watch> watches = new HashMap<>();
-
-  private final ShareFetches shared;
   private long reservedBytes;
   private int nextEpoch = 1;
-  private boolean abandoned;
 
-  ShareSession(ShareSessions owner, String group, Worker worker) {
+  ShareSession(ShareSessions owner, String group, String member) {
+    super(
+        owner.connection,
+        owner.fetches,
+        owner.shared,
+        group,
+        new Worker(member, owner.connection.id()));
     this.owner = owner;
-    this.connection = owner.connection;
-    this.group = group;
-    this.worker = worker;
-    this.shared = owner.shared;
   }
 
   /** Advances the session epoch, or returns false if {@code epoch} is not the expected one. */
@@ -85,23 +70,10 @@ public final class ShareSession {
     return resize(partitions.size());
   }
 
-  /** Replaces the topics whose new records wake the group. */
-  void watch(Set<UUID> topics) {
-    for (UUID topic : topics) {
-      watches.computeIfAbsent(
-          topic, _ -> shared.watches.add(connection.data().coordinator(), group, topic));
-    }
-    for (UUID topic : List.copyOf(watches.keySet())) {
-      if (!topics.contains(topic)) {
-        shared.watches.remove(Objects.requireNonNull(watches.remove(topic)));
-      }
-    }
-  }
-
   private boolean resize(int partitionCount) {
     long bytes =
         SESSION_BYTES
-            + 2L * (group.length() + worker.member().length())
+            + 2L * (group.length() + holder.member().length())
             + (long) PARTITION_BYTES * partitionCount;
     boolean fits = shared.memory.tryResize(group, bytes - reservedBytes);
     reservedBytes = fits ? bytes : reservedBytes;
@@ -110,36 +82,23 @@ public final class ShareSession {
 
   /** Frees the session, but keeps its record locks. */
   public void remove() {
-    owner.sessions.remove(new Key(group, worker.member()), this);
+    owner.sessions.remove(new Key(group, holder.member()), this);
     watch(Set.of());
     partitions.clear();
     shared.memory.tryResize(group, -reservedBytes);
     reservedBytes = 0;
   }
 
-  /** Frees the session and releases its locks. */
-  void abandon() {
-    abandoned = true;
+  @Override
+  public void abandon() {
     remove();
-    tell(new ShareRequest.Fetch(worker, Map.of(), ShareRequest.Demand.NONE, true));
+    super.abandon();
   }
 
-  boolean isAbandoned() {
-    return abandoned;
-  }
-
-  void stopWaiting() {
-    tell(new ShareRequest.StopWaiting(worker));
-  }
-
-  /**
-   * Sends a request and ignores the response. If an overloaded coordinator drops the request,
-   * nothing stays blocked: record locks expire, and a waiting fetch times out.
-   */
-  void tell(ShareRequest request) {
-    connection
-        .data()
-        .coordinator()
-        .ask(0, ticket -> new GroupEvent.Request(ticket, group, request), _ -> {});
+  @Override
+  void onServed(PartitionId partition) {
+    if (partitions.contains(partition)) {
+      partitions.addLast(partition);
+    }
   }
 }

@@ -2,7 +2,6 @@ package io.minikafka.broker.share;
 
 import io.minikafka.broker.data.Session;
 import io.minikafka.broker.fetch.Fetches;
-import io.minikafka.group.share.Worker;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,13 +25,9 @@ public final class ShareSessions {
    * locks.
    */
   public ShareSession open(String group, String member) {
-    return open(group, new Worker(member, connection.id()));
-  }
-
-  public ShareSession open(String group, Worker worker) {
-    find(group, worker.member()).ifPresent(ShareSession::remove);
-    var opened = new ShareSession(this, group, worker);
-    sessions.put(new ShareSession.Key(group, worker.member()), opened);
+    find(group, member).ifPresent(ShareSession::remove);
+    var opened = new ShareSession(this, group, member);
+    sessions.put(new ShareSession.Key(group, member), opened);
     return opened;
   }
 

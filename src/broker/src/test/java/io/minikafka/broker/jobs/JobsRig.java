@@ -39,7 +39,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.NullMarked;
 
@@ -57,7 +59,6 @@ final class JobsRig implements AutoCloseable {
   DataSessions sessions;
   Topic topic;
   private final Random tokens = new Random(1);
-  private JobQueues queues;
 
   /** A job whose memory has been released. */
   record Taken(Receipt receipt, int attempt, String value, Runnable giveBack) {}
@@ -79,12 +80,12 @@ final class JobsRig implements AutoCloseable {
     broker.stores.meta().raiseToLatestFormat();
     topic = broker.create("t", partitions);
     data = broker.data;
-    queues = restart();
+    restart();
     configure(GroupConfigKey.SHARE_RETRY_BACKOFF_MS, 0);
   }
 
   /** Replaces the coordinator with one that has only the offsets log. */
-  JobQueues restart() throws Exception {
+  void restart() throws Exception {
     data.coordinator().stop().get();
     Coordinator coordinator =
         TestCoordinators.create(
@@ -110,8 +111,6 @@ final class JobsRig implements AutoCloseable {
             data.leaderEpochs(),
             data.writes());
     sessions = broker.sessionsOf(data);
-    queues = new JobQueues(sessions, tokens);
-    return queues;
   }
 
   void recreateTopic() throws Exception {
@@ -133,15 +132,21 @@ final class JobsRig implements AutoCloseable {
     Entries.append(topic.partitions().get(partition), Entries.batch(values));
   }
 
+  /** Returns the action that abandons the request. */
+  private Runnable start(JobRequest<Long> request, Consumer<Reply<Jobs<Long>>> done) {
+    var token = new UUID(tokens.nextLong(), tokens.nextLong());
+    var work = new Work<>(sessions, CALLER, request, token, thread, done);
+    work.start();
+    return work::abandon;
+  }
+
   /** Starts a request, but runs none of its later steps. */
   Request begin(long waitMs) {
     var reply = new CompletableFuture<Reply<Optional<Taken>>>();
     return new Request(
         reply,
-        queues.work(
-            CALLER,
+        start(
             new JobRequest<>("g", "t", List.of(), 1, waitMs, RecordView::timestamp),
-            thread,
             result -> reply.complete(result.map(jobs -> read(jobs).stream().findFirst()))));
   }
 
@@ -157,10 +162,8 @@ final class JobsRig implements AutoCloseable {
   Reply<Worked> work(int max, Settlement... settlements) {
     var reply = new CompletableFuture<Reply<Worked>>();
     var _ =
-        queues.work(
-            CALLER,
+        start(
             new JobRequest<>("g", "t", List.of(settlements), max, 60_000, RecordView::timestamp),
-            thread,
             result -> reply.complete(result.map(jobs -> new Worked(read(jobs), jobs.gone()))));
     advanceMs(0);
     return reply.resultNow();
@@ -197,7 +200,10 @@ final class JobsRig implements AutoCloseable {
   }
 
   BrokerError settle(Receipt receipt, Action action) {
-    return error(queues.settle(CALLER, new Settlement(receipt, action, "")).resultNow());
+    Reply<Worked> reply = work(0, new Settlement(receipt, action, "", 0));
+    return reply instanceof Reply.Answer<Worked>(Worked worked) && !worked.gone.isEmpty()
+        ? BrokerError.NOT_OWNER
+        : reply.error();
   }
 
   static BrokerError error(Result<?> result) {

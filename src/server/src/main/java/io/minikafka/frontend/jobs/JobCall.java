@@ -1,10 +1,14 @@
 package io.minikafka.frontend.jobs;
 
 import io.minikafka.broker.ControlPlane;
+import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.DataPlane;
-import io.minikafka.broker.jobs.JobQueues;
+import io.minikafka.broker.jobs.JobRequest;
+import io.minikafka.broker.jobs.Jobs;
+import io.minikafka.broker.jobs.Work;
 import io.minikafka.broker.queue.admin.QueueAdministration;
 import io.minikafka.broker.records.RecordAccess;
+import io.minikafka.broker.session.DataSessions;
 import io.minikafka.caller.Caller;
 import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.frontend.http.CallAdmission;
@@ -14,12 +18,14 @@ import io.minikafka.net.DataServer;
 import io.minikafka.net.SpooledFrame;
 import io.minikafka.net.memory.NetMemory;
 import io.minikafka.result.Refusal;
+import io.minikafka.security.acl.Access;
 import io.minikafka.security.acl.Operation;
 import io.minikafka.security.acl.ResourceType;
 import io.minikafka.security.quota.Throttle;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -102,8 +108,17 @@ final class JobCall extends HttpCall<JobError> {
     return Objects.requireNonNull(server).data();
   }
 
-  JobQueues queues() {
-    return new JobQueues(Objects.requireNonNull(server).sessions());
+  /** Starts the request, and abandons it if the call ends first. {@code done} always runs. */
+  <H> void work(JobRequest<H> request, Consumer<Reply<Jobs<H>>> done) {
+    DataSessions sessions = Objects.requireNonNull(server).sessions();
+    var work = new Work<>(sessions, caller(), request, UUID.randomUUID(), this::later, done);
+    onEnd(work::abandon);
+    work.start();
+  }
+
+  /** Runs the task on the call's event loop. Any thread. */
+  void later(Runnable task) {
+    loop().runOnContext(_ -> task.run());
   }
 
   QueueAdministration administration() {
@@ -119,17 +134,17 @@ final class JobCall extends HttpCall<JobError> {
   }
 
   SpooledFrame newSpooledFrame(int maxBytes) {
-    return Objects.requireNonNull(server)
-        .newSpooledFrame(task -> loop().runOnContext(_ -> task.run()), maxBytes);
+    return Objects.requireNonNull(server).newSpooledFrame(this::later, maxBytes);
   }
 
   /** Checks the login and the ACLs as they are now, so call it again after a long wait. */
   void authorize(Operation operation, ResourceType type, String name) {
     checkLogin();
-    var denial = data().security().access(caller()).check(operation, type, name);
-    if (denial.isPresent()) {
-      throw JobError.of(denial.get());
-    }
+    JobError.throwIfPresent(access().check(operation, type, name));
+  }
+
+  Access access() {
+    return data().security().access(caller());
   }
 
   /**

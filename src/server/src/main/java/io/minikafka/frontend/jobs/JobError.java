@@ -2,6 +2,7 @@ package io.minikafka.frontend.jobs;
 
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import java.util.Optional;
 
 /** The status and message with which a request is refused. */
 final class JobError extends RuntimeException {
@@ -52,6 +53,12 @@ final class JobError extends RuntimeException {
           default -> 503;
         };
     return new JobError(status, refusal.message());
+  }
+
+  static void throwIfPresent(Optional<Refusal> refusal) {
+    if (refusal.isPresent()) {
+      throw of(refusal.get());
+    }
   }
 
   /** Returns the result's value, or throws its refusal. */

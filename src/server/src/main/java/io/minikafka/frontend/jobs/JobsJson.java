@@ -1,13 +1,12 @@
 package io.minikafka.frontend.jobs;
 
 import static io.minikafka.frontend.jobs.ResponseWriter.copy;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.minikafka.broker.jobs.Job;
 import io.minikafka.broker.jobs.JobBytes;
 import io.minikafka.broker.jobs.Jobs;
-import io.minikafka.broker.jobs.Receipt;
 import io.minikafka.codec.Bytes;
 import io.minikafka.record.RecordView;
 import io.minikafka.record.Utf8;
@@ -15,16 +14,13 @@ import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.Deque;
-import java.util.Iterator;
-import java.util.function.Consumer;
 
 /**
- * The JSON of a response with jobs, part by part. Any field can be larger than the free heap, and a
- * library's generator cannot pause within a string. The rest of the body is therefore a stack of
- * steps, each of which writes a few KiB at most, and may push further steps.
+ * The JSON of a response with jobs, part by part. Any field can be larger than the free heap, its
+ * JSON can be six times as large, and a library's generator cannot pause within a string. So this
+ * class queues the fields of one job or header at a time, and writes them in slices.
  */
 final class JobsJson implements ResponseWriter.Body {
   /** A multiple of 3, so that the base64 of the slices can be concatenated. */
@@ -57,101 +53,81 @@ final class JobsJson implements ResponseWriter.Body {
     }
   }
 
-  private final Deque<Runnable> steps = new ArrayDeque<>();
-  private long expectedBytes = 64;
-  private byte[] out = {};
-  private int size;
+  /** What is left of a string, and the JSON before it. */
+  private record Field(String before, JobBytes bytes, boolean isText) {}
+
+  private final Jobs<Head> jobs;
+  private final Deque<Field> fields = new ArrayDeque<>();
+  private final int expectedBytes;
+
+  /** The JSON that is due after the queued fields. */
+  private final StringBuilder syntax = new StringBuilder("{\"jobs\":[");
+
+  private int nextJob;
+
+  /** The size of the current job's headers that are not queued yet. They end at its value. */
+  private int headersLeft;
 
   JobsJson(Jobs<Head> jobs) {
-    jobs.taken().forEach(job -> expectedBytes += 256 + job.value().length() * 5L / 4);
-    then(
-        () -> write("{\"jobs\":["),
-        () -> each(jobs.taken().iterator(), this::job),
-        () -> write("],\"gone\":["),
-        () -> each(jobs.gone().iterator(), this::receipt),
-        () -> write("],\"lockMs\":" + jobs.lockMs() + "}"));
+    this.jobs = jobs;
+    this.expectedBytes =
+        64 + jobs.taken().stream().mapToInt(job -> 256 + job.value().length() / 4 * 5).sum();
   }
 
   @Override
   public boolean hasNext() {
-    return !steps.isEmpty();
+    return nextJob <= jobs.taken().size();
   }
 
   @Override
   public Buffer next(int bytes) {
-    out = new byte[(int) Math.min(expectedBytes, bytes + 2 * SLICE_BYTES)];
-    size = 0;
-    while (size < bytes && hasNext()) {
-      steps.pop().run();
+    Buffer out = Buffer.buffer(Math.min(expectedBytes, bytes + 2 * SLICE_BYTES));
+    while (out.length() < bytes && hasNext()) {
+      if (!fields.isEmpty()) {
+        writeSlice(fields.pop(), out);
+      } else if (headersLeft > 0) {
+        queueHeader(jobs.taken().get(nextJob - 1).value());
+      } else if (nextJob < jobs.taken().size()) {
+        queueJob(jobs.taken().get(nextJob));
+        nextJob++;
+      } else {
+        String gone = jobs.gone().stream().map(one -> '"' + one.text() + '"').collect(joining(","));
+        out.appendString(syntax + "],\"gone\":[" + gone + "],\"lockMs\":" + jobs.lockMs() + "}");
+        nextJob++;
+      }
     }
-    Buffer part = Buffer.buffer(size).appendBytes(out, 0, size);
-    out = new byte[0];
-    return part;
+    return out;
   }
 
-  /** Runs these steps before those that are already waiting. */
-  private void then(Runnable... next) {
-    for (int i = next.length - 1; i >= 0; i--) {
-      steps.push(next[i]);
-    }
-  }
-
-  private <T> void each(Iterator<T> rest, Consumer<T> element) {
-    if (rest.hasNext()) {
-      then(() -> {
-        write(rest.hasNext() ? "," : "");
-        each(rest, element);
-      });
-      element.accept(rest.next());
-    }
-  }
-
-  private void receipt(Receipt receipt) {
-    write('"' + receipt.text() + '"');
-  }
-
-  private void job(Job<Head> job) {
+  private void queueJob(Job<Head> job) {
     Head head = job.head();
-    write(
-        "{\"receipt\":\""
-            + job.receipt().text()
-            + "\",\"attempt\":"
-            + job.attempt()
-            + ",\"partition\":"
-            + job.receipt().partition().partition()
-            + ",\"offset\":"
-            + job.receipt().offset()
-            + ",\"timestamp\":"
-            + head.timestamp);
-    then(
-        head.isNull
-            ? () -> write(",\"value\":null")
-            : () -> field(",\"value", job.value(), head.isText),
-        () -> write("}"));
-    if (head.headersBytes > 0) {
-      // The count precedes the first header.
-      int bytes = head.headersBytes - Integer.BYTES;
-      then(() -> write(",\"headers\":["), () -> headers(job.value().relative(-bytes, bytes)));
-    }
+    syntax
+        .append(nextJob == 0 ? "" : ",")
+        .append("{\"receipt\":\"")
+        .append(job.receipt().text())
+        .append(
+            "\",\"attempt\":"
+                + job.attempt()
+                + ",\"partition\":"
+                + job.receipt().partition().partition())
+        .append(",\"offset\":" + job.receipt().offset() + ",\"timestamp\":" + head.timestamp);
     if (head.keyBytes >= 0) {
-      field(",\"key", job.value().relative(-head.headersBytes - head.keyBytes, head.keyBytes));
+      queue(",\"key", job.value().relative(-head.headersBytes - head.keyBytes, head.keyBytes));
     }
+    queue(
+        ",\"value", job.value().relative(0, head.isNull ? -1 : job.value().length()), head.isText);
+    // The count precedes the first header.
+    headersLeft = Math.max(0, head.headersBytes - Integer.BYTES);
+    syntax.append(headersLeft > 0 ? ",\"headers\":[" : "}");
   }
 
-  /** Each name and value follows its length, which is -1 for null. */
-  private void headers(JobBytes rest) {
-    if (rest.length() == 0) {
-      write("]");
-      return;
-    }
-    JobBytes name = lengthPrefixed(rest, 0);
+  private void queueHeader(JobBytes jobValue) {
+    JobBytes name = lengthPrefixed(jobValue, -headersLeft);
     JobBytes value = lengthPrefixed(name, name.length());
-    int bytes = 2 * Integer.BYTES + name.length() + Math.max(0, value.length());
-    then(
-        value.length() < 0 ? () -> write(",\"value\":null") : () -> field(",\"value", value),
-        () -> write(bytes < rest.length() ? "}," : "}"),
-        () -> headers(rest.relative(bytes, rest.length() - bytes)));
-    field("{\"key", name);
+    headersLeft -= 2 * Integer.BYTES + name.length() + Math.max(0, value.length());
+    queue("{\"key", name);
+    queue(",\"value", value);
+    syntax.append(headersLeft > 0 ? "}," : "}]}");
   }
 
   private static JobBytes lengthPrefixed(JobBytes base, int at) {
@@ -160,59 +136,52 @@ final class JobsJson implements ResponseWriter.Body {
   }
 
   /** A key or header that is too large to send over HTTP is not examined, and counts as binary. */
-  private void field(String start, JobBytes bytes) {
+  private void queue(String name, JobBytes bytes) {
     int length = bytes.length();
-    field(
-        start,
-        bytes,
-        length <= JobHeaders.MAX_BYTES
-            && Utf8.isWellFormed(ByteBuffer.wrap(copy(bytes)), 0, length));
+    boolean isSmall = length >= 0 && length <= JobHeaders.MAX_BYTES;
+    queue(name, bytes, isSmall && Utf8.isWellFormed(ByteBuffer.wrap(copy(bytes)), 0, length));
   }
 
-  private void field(String start, JobBytes bytes, boolean isText) {
-    write(start);
-    write(isText ? "\":\"" : "Base64\":\"");
-    content(bytes, isText);
-  }
-
-  private void content(JobBytes rest, boolean isText) {
-    byte[] slice = copy(rest.relative(0, Math.min(SLICE_BYTES, rest.length())));
-    if (isText) {
-      escape(slice);
+  /** A negative length stands for null. */
+  private void queue(String name, JobBytes bytes, boolean isText) {
+    if (bytes.length() < 0) {
+      syntax.append(name).append("\":null");
     } else {
-      byte[] encoded = Base64.getEncoder().encode(slice);
-      write(encoded, 0, encoded.length);
-    }
-    if (slice.length == rest.length()) {
-      write("\"");
-    } else {
-      then(() -> content(rest.relative(slice.length, rest.length() - slice.length), isText));
+      fields.add(new Field(syntax + name + (isText ? "\":\"" : "Base64\":\""), bytes, isText));
+      syntax.replace(0, syntax.length(), "\"");
     }
   }
 
-  private void escape(byte[] utf8) {
-    int from = 0;
-    for (int i = 0; i < utf8.length; i++) {
-      byte[] escaped = ESCAPES[utf8[i] & 0xff];
-      if (escaped != null) {
-        write(utf8, from, i);
-        write(escaped, 0, escaped.length);
-        from = i + 1;
+  private void writeSlice(Field field, Buffer out) {
+    byte[] slice = copy(field.bytes.relative(0, Math.min(SLICE_BYTES, field.bytes.length())));
+    out.appendString(field.before)
+        .appendBytes(field.isText ? escape(slice) : Base64.getEncoder().encode(slice));
+    int left = field.bytes.length() - slice.length;
+    if (left > 0) {
+      fields.push(new Field("", field.bytes.relative(slice.length, left), field.isText));
+    }
+  }
+
+  private static byte[] escape(byte[] utf8) {
+    int size = utf8.length;
+    for (byte next : utf8) {
+      size += ESCAPES[next & 0xff] == null ? 0 : ESCAPES[next & 0xff].length - 1;
+    }
+    if (size == utf8.length) {
+      return utf8;
+    }
+    byte[] json = new byte[size];
+    int at = 0;
+    for (byte next : utf8) {
+      byte[] escaped = ESCAPES[next & 0xff];
+      if (escaped == null) {
+        json[at++] = next;
+      } else {
+        for (byte part : escaped) {
+          json[at++] = part;
+        }
       }
     }
-    write(utf8, from, utf8.length);
-  }
-
-  private void write(String ascii) {
-    write(ascii.getBytes(ISO_8859_1), 0, ascii.length());
-  }
-
-  private void write(byte[] bytes, int from, int to) {
-    int end = size + to - from;
-    if (end > out.length) {
-      out = Arrays.copyOf(out, Math.max(end, out.length + out.length / 2));
-    }
-    System.arraycopy(bytes, from, out, size, to - from);
-    size = end;
+    return json;
   }
 }

@@ -208,7 +208,7 @@ final class JobsReader extends RecordJsonReader {
         settlements.add(
             hasDetails && json.hasToken(JsonToken.START_OBJECT)
                 ? readDetails(action)
-                : new Settlement(readReceipt(), action, ""));
+                : new Settlement(readReceipt(), action, "", 0));
       }
     }
   }

@@ -2,14 +2,22 @@ package io.minikafka.frontend.jobs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.minikafka.broker.api.Reply;
+import io.minikafka.broker.jobs.JobRequest;
+import io.minikafka.broker.jobs.Jobs;
 import io.minikafka.broker.jobs.Receipt;
 import io.minikafka.broker.jobs.Settlement;
 import io.minikafka.broker.queue.JobErrors;
 import io.minikafka.group.share.Acknowledgement;
+import io.minikafka.result.Refusal;
+import io.minikafka.security.acl.Operation;
+import io.minikafka.security.acl.ResourceType;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** Accepts, releases, rejects, renews or returns the attempt that a receipt names. */
 final class ReceiptHandler {
@@ -31,12 +39,27 @@ final class ReceiptHandler {
                 JobError.badRequest(
                     "The receipt is malformed; use the job's %s header as it is"
                         .formatted(JobHeaders.RECEIPT)));
+    String topic = authorize(call, receipt);
+    long delayMs = call.parameters().duration("delay", MAX_DELAY).orElse(Duration.ZERO).toMillis();
+    Consumer<String> settle =
+        error -> settle(call, topic, new Settlement(receipt, action, error, delayMs));
     if (call.route().readsBody()) {
-      call.await(readText(call), text -> settle(call, new Settlement(receipt, action, text)));
+      call.await(readText(call), settle);
     } else {
-      Duration delay = call.parameters().duration("delay", MAX_DELAY).orElse(Duration.ZERO);
-      settle(call, new Settlement(receipt, action, "", delay.toMillis()));
+      settle.accept("");
     }
+  }
+
+  /** Returns the receipt's topic, whose name a refusal must not reveal. */
+  private static String authorize(JobCall call, Receipt receipt) {
+    call.authorize(Operation.READ, ResourceType.GROUP, receipt.group());
+    String topic =
+        call.data()
+            .topics()
+            .nameOf(receipt.partition().topicId())
+            .orElseThrow(() -> new JobError(410, "The receipt's topic does not exist any more"));
+    JobError.throwIfPresent(call.access().checkResolvedTopic(Operation.READ, topic));
+    return topic;
   }
 
   /** Reads the start of the body, and discards the rest. Never fails. */
@@ -59,15 +82,23 @@ final class ReceiptHandler {
     return text;
   }
 
-  private static void settle(JobCall call, Settlement settlement) {
-    call.await(
-        call.queues().settle(call.caller(), settlement),
-        result -> {
-          int lockMs = JobError.orThrow(result);
-          if (call.route() == JobRoute.RENEW) {
-            call.response().putHeader(JobHeaders.LOCK_MS, Integer.toString(lockMs));
-          }
-          call.response().setStatusCode(204).end();
-        });
+  private static void settle(JobCall call, String topic, Settlement one) {
+    var request = new JobRequest<>(one.receipt().group(), topic, List.of(one), 0, 0, _ -> "");
+    call.work(request, reply -> call.step(() -> respond(call, reply)));
+  }
+
+  private static void respond(JobCall call, Reply<Jobs<String>> reply) {
+    call.checkLease();
+    if (reply instanceof Reply.Failure<?>(Refusal why)) {
+      throw JobError.of(why);
+    }
+    if (!(reply instanceof Reply.Answer(Jobs<String> settled)) || !settled.gone().isEmpty()) {
+      throw new JobError(
+          410, "The receipt's lock has ended: it was settled, it expired, or the group was reset");
+    }
+    if (call.route() == JobRoute.RENEW) {
+      call.response().putHeader(JobHeaders.LOCK_MS, Integer.toString(settled.lockMs()));
+    }
+    call.response().setStatusCode(204).end();
   }
 }

@@ -1,6 +1,5 @@
 package io.minikafka.frontend.jobs;
 
-import io.minikafka.net.SlowFrameTimer;
 import io.minikafka.net.SpooledFrame;
 import io.minikafka.net.http.HttpLimits;
 import io.minikafka.net.memory.NetMemory;
@@ -18,21 +17,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory of one request, outside the heap: first its body, then its records. It shares {@link
- * NetMemory} and the spool with the frames of the data port. Runs on the call's event loop.
+ * Receives the body of a request into memory outside the heap. It shares {@link NetMemory} and the
+ * spool, which is a temporary file, with the data port. It runs on the call's event loop.
  *
  * <ol>
- *   <li>While the body arrives, only the buffer for the bytes so far is counted. Those bytes move
- *       to the spool if they are many and memory is short, or if others wait for memory after a
- *       slow frame's grace period. If the disk refuses them, they stay in memory. While memory is
- *       nearly full, the connection is not read during a write, so further bytes wait in the
- *       socket.
- *   <li>The complete body reserves its length like a frame. If it has to wait, it waits in the
- *       spool, so waiting bodies cannot hold the memory that they wait for.
- *   <li>With its reservation, it reads back what it has spooled.
+ *   <li>While the body arrives, only the bytes so far are counted. When memory is short, a body of
+ *       over 16 KiB moves to the spool, so that slow senders cannot fill the memory.
+ *   <li>The complete body reserves its whole length. If it has to wait for that, it waits in the
+ *       spool, so that waiting bodies do not hold the memory that they wait for.
+ *   <li>With its reservation, the body reads back what it has spooled, and goes to its handler.
  * </ol>
  *
- * <p>A body that finds free memory never touches the disk.
+ * <p>A body that finds free memory never touches the disk. If memory is short and the disk refuses
+ * a write, the request gets 503.
  */
 final class RequestBody {
   /**
@@ -46,6 +43,17 @@ final class RequestBody {
 
   private static final String NO_MEMORY = "The broker has no free memory for the body; retry";
 
+  private enum State {
+    ARRIVING,
+    /** Memory is nearly full, so the connection is not read until the spool has caught up. */
+    PAUSED,
+    /** The body is complete, and waits for its reservation. */
+    QUEUED,
+    RESERVED,
+    /** The memory is free, or will be when its use ends; see {@link #releaseAfter}. */
+    RELEASING
+  }
+
   private final JobCall call;
   private final NetMemory memory;
   private final int maxBytes;
@@ -55,22 +63,11 @@ final class RequestBody {
   /** Negative if the client does not announce it. */
   private final long length;
 
+  private State state = State.ARRIVING;
   private int receivedBytes;
 
-  /** The received bytes that follow those in the spool. Its capacity is counted. */
+  /** The received bytes that follow those in the spool. The buffer's capacity is counted. */
   private ByteBuf tail = Unpooled.EMPTY_BUFFER;
-
-  private @Nullable SpooledFrame spooled;
-  private boolean writing;
-  private boolean writeFailed;
-  private boolean graceRunning;
-  private boolean paused;
-
-  /** Set when the body is complete. */
-  private @Nullable Reservation reservation;
-
-  private boolean granted;
-  private boolean released;
 
   /** The whole body, and later its records. */
   private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
@@ -78,7 +75,11 @@ final class RequestBody {
   /** What the records need beyond the reservation. It is counted too. */
   private long excessBytes;
 
-  private CompletableFuture<?> inUse = CompletableFuture.completedFuture(null);
+  /** The spool's last write or read. */
+  private CompletableFuture<Boolean> diskIo = CompletableFuture.completedFuture(true);
+
+  private @Nullable SpooledFrame spooled;
+  private @Nullable Reservation reservation;
   private Runnable onRead = () -> {};
 
   /**
@@ -113,7 +114,8 @@ final class RequestBody {
     call.onEnd(() -> {
       vertx.cancelTimer(timer);
       dropParts();
-      var _ = inUse.whenComplete((_, _) -> release());
+      // With the reservation, the spool may still be reading into the buffer.
+      releaseAfter(state == State.RESERVED ? diskIo : CompletableFuture.completedFuture(null));
     });
     call.request().handler(chunk -> call.step(() -> receive(chunk)));
     call.request().endHandler(_ -> call.step(this::reserve));
@@ -123,95 +125,59 @@ final class RequestBody {
   private void receive(Buffer chunk) {
     receivedBytes += chunk.length();
     checkLength(receivedBytes);
-    appendToTail(Unpooled.wrappedBuffer(chunk.getBytes()));
+    appendToTail(chunk);
     if (receivedBytes == length) {
       return;
     }
-    startGrace();
-    boolean mustLeave = tail.readableBytes() > SMALL_BYTES && memory.isShort();
-    if (mustLeave && !writing && !writeFailed) {
+    if (diskIo.isDone() && tail.readableBytes() > SMALL_BYTES && memory.isShort()) {
       spool();
     }
-    if ((mustLeave || writing) && memory.isNearlyFull()) {
+    if (!diskIo.isDone() && memory.isNearlyFull()) {
       pause();
     }
   }
 
   /** The buffer at most doubles, so that a large body is not copied for each chunk. */
-  private void appendToTail(ByteBuf more) {
+  private void appendToTail(Buffer more) {
     int had = tail.capacity();
-    int needed = tail.readableBytes() + more.readableBytes();
+    int needed = tail.readableBytes() + more.length();
     if (needed > had) {
-      long toCome = Math.max(0, (length < 0 ? maxBytes : length) - receivedBytes);
-      int capacity = paused ? needed : Math.clamp(2L * had, needed, needed + (int) toCome);
+      long toCome = state == State.PAUSED ? 0 : (length < 0 ? maxBytes : length) - receivedBytes;
+      int capacity = Math.clamp(2L * had, needed, needed + (int) Math.max(0, toCome));
       tail = had == 0 ? allocate(capacity) : tail.capacity(capacity);
       memory.addToFrames(capacity - had);
     }
-    tail.writeBytes(more);
+    tail.writeBytes(more.getBytes());
   }
 
-  private void startGrace() {
-    if (!graceRunning && !writeFailed && tail.isReadable()) {
-      graceRunning = true;
-      call.loop().owner().setTimer(SlowFrameTimer.GRACE_MS, _ -> call.step(this::endGrace));
-    }
-  }
-
-  private void endGrace() {
-    graceRunning = false;
-    if (reservation == null) {
-      if (memory.isContended() && !writing && !writeFailed && tail.isReadable()) {
-        spool();
-      }
-      startGrace();
-    }
-  }
-
-  /** Further chunks go into a new tail meanwhile. */
+  /** Writes the tail to the spool. Further chunks go into a new tail meanwhile. */
   private void spool() {
     ByteBuf part = tail;
     tail = Unpooled.EMPTY_BUFFER;
-    writing = true;
     spooled = spooled == null ? call.newSpooledFrame(maxBytes) : spooled;
+    diskIo = new CompletableFuture<>();
     spooled.append(
         part,
         succeeded -> {
-          writing = false;
-          writeFailed = !succeeded;
-          ByteBuf unused = part;
-          if (writeFailed && !call.isOver()) {
-            unused = tail;
-            tail = part;
-            appendToTail(unused);
-          }
-          free(unused);
-          call.step(this::onSpooled);
+          free(part);
+          diskIo.complete(succeeded);
+          call.step(this::advance);
         });
   }
 
-  private void onSpooled() {
-    if (reservation != null) {
-      advance();
-    } else if (paused && !writeFailed && tail.readableBytes() > SMALL_BYTES) {
-      spool();
-    } else {
-      resume();
-    }
-  }
-
-  /** Stops reading until the disk has taken the previous bytes. The current read still arrives. */
+  /** The bytes of the socket's current read still arrive. */
   private void pause() {
-    if (writeFailed || memory.usedBytes() > MAX_LIMITS * memory.limitBytes()) {
+    if (memory.usedBytes() > MAX_LIMITS * memory.limitBytes()) {
       throw JobError.unavailable(NO_MEMORY);
     }
-    paused = true;
-    // Also if it was paused: another stream of the connection may have resumed it.
+    state = State.PAUSED;
+    // This is repeated during a pause, because another stream may have resumed the connection.
     HttpLimits.setReading(call.request().connection(), false);
   }
 
   private void resume() {
-    if (paused) {
-      paused = false;
+    if (state == State.PAUSED) {
+      state = State.ARRIVING;
       HttpLimits.setReading(call.request().connection(), true);
     }
   }
@@ -223,42 +189,47 @@ final class RequestBody {
     resume();
     Runnable onGranted =
         () -> {
-          granted = true;
+          state = State.RESERVED;
           advance();
         };
     reservation =
         new Reservation(
-            otherBytes + receivedBytes,
-            arrival,
-            () -> call.loop().runOnContext(_ -> call.step(onGranted)));
-    granted = memory.reserve(reservation, true);
+            otherBytes + receivedBytes, arrival, () -> call.later(() -> call.step(onGranted)));
+    state = memory.reserve(reservation, true) ? State.RESERVED : State.QUEUED;
     advance();
   }
 
-  /** Takes the next step with a complete body. */
+  /** Takes the next step, unless a write is in flight. The end of that write calls it again. */
   private void advance() {
-    if (writing) {
+    if (!diskIo.isDone()) {
       return;
     }
-    if (granted && spooled != null) {
-      readBack(spooled);
-    } else if (granted) {
+    if (!diskIo.resultNow()) {
+      throw JobError.unavailable(NO_MEMORY);
+    }
+    int keptBytes = state == State.QUEUED ? 0 : SMALL_BYTES;
+    if (state == State.RESERVED) {
+      assemble();
+    } else if (state != State.ARRIVING && tail.readableBytes() > keptBytes) {
+      spool();
+    } else {
+      resume();
+    }
+  }
+
+  private void assemble() {
+    if (spooled == null) {
       bytes = tail;
       tail = Unpooled.EMPTY_BUFFER;
       memory.release(bytes.capacity());
       onRead.run();
-    } else if (tail.isReadable() && !writeFailed) {
-      spool();
+      return;
     }
-  }
-
-  private void readBack(SpooledFrame from) {
-    var read = new CompletableFuture<Boolean>();
     bytes = allocate(receivedBytes);
-    inUse = read;
-    from.read(bytes, read::complete);
+    diskIo = new CompletableFuture<>();
+    spooled.read(bytes, diskIo::complete);
     call.await(
-        read,
+        diskIo,
         succeeded -> {
           if (!succeeded) {
             throw JobError.unavailable("The broker cannot read the body's temporary file; retry");
@@ -269,12 +240,12 @@ final class RequestBody {
   }
 
   private void timeOut(long timeoutMs) {
-    throw paused || reservation != null
-        ? JobError.unavailable(NO_MEMORY)
-        : new JobError(
+    throw state == State.ARRIVING
+        ? new JobError(
             408,
             "The body did not arrive within %d ms; minikafka.http.request-timeout-ms sets the limit"
-                .formatted(timeoutMs));
+                .formatted(timeoutMs))
+        : JobError.unavailable(NO_MEMORY);
   }
 
   /** Lends zeroed memory for the records, and frees the body once they are encoded. */
@@ -290,11 +261,20 @@ final class RequestBody {
     }
   }
 
-  /**
-   * The partitions own the records until their appends have ended, even if the client disconnects.
-   */
-  void keepUntil(CompletableFuture<?> appended) {
-    inUse = appended;
+  /** Frees the body and its reservation when their use ends, instead of when the call ends. */
+  void releaseAfter(CompletableFuture<?> use) {
+    if (state == State.RELEASING) {
+      return;
+    }
+    state = State.RELEASING;
+    var _ =
+        use.whenComplete((_, _) -> {
+          bytes.release();
+          if (reservation != null) {
+            memory.release(excessBytes);
+            memory.cancel(reservation);
+          }
+        });
   }
 
   private static ByteBuf allocate(int capacity) {
@@ -314,17 +294,6 @@ final class RequestBody {
     if (spooled != null) {
       spooled.close();
       spooled = null;
-    }
-  }
-
-  /** Frees the complete body, at the latest when the call ends. One thread at a time. */
-  void release() {
-    bytes.release();
-    bytes = Unpooled.EMPTY_BUFFER;
-    if (reservation != null && !released) {
-      released = true;
-      memory.release(excessBytes);
-      memory.cancel(reservation);
     }
   }
 }

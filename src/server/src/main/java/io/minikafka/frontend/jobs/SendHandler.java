@@ -148,7 +148,7 @@ final class SendHandler {
         Math.toIntExact(records.size() > 1 ? 2 * bytes : bytes),
         memory -> addAll(call, appender.using(memory), records));
     var outcomes = appender.append(Durability.FLUSHED);
-    body.keepUntil(outcomes);
+    body.releaseAfter(outcomes);
     call.await(outcomes, all -> respond(call, all));
   }
 

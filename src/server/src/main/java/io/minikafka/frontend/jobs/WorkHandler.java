@@ -19,6 +19,7 @@ import io.minikafka.result.Refusal;
 import io.vertx.core.MultiMap;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -51,7 +52,7 @@ final class WorkHandler {
     authorize(call);
     var request =
         request(call, List.of(), 1, waitMs(call), one -> JobHeaders.ofRecord(RawRecord.of(one)));
-    take(call, place, request, jobs -> sendValue(call, jobs));
+    var _ = take(call, place, request, jobs -> sendValue(call, jobs));
   }
 
   /** Whether the body of {@code work} can be more than an empty object. */
@@ -63,27 +64,30 @@ final class WorkHandler {
     authorize(call);
     int max = call.parameters().text("max").map(WorkHandler::parseMax).orElse(1);
     long waitMs = waitMs(call);
+    var body = new RequestBody(call, JobsReader.MAX_BODY_BYTES, 0);
     Consumer<List<Settlement>> proceed =
         settlements -> {
           // A quota must not keep a worker from finishing its jobs.
           int allowed = !settlements.isEmpty() && isOverQuota(call) ? 0 : max;
           var request = request(call, settlements, allowed, waitMs, JobsJson.Head::of);
-          take(call, place, request, jobs -> sendJson(call, jobs));
+          var ended = take(call, place, request, jobs -> sendJson(call, jobs));
+          // The reservation covers the error texts until their fsync, also after a disconnect.
+          body.releaseAfter(
+              settlements.isEmpty() ? CompletableFuture.completedFuture(null) : ended);
         };
     if (call.bodyLength() == 0) {
       call.resumeBody();
       proceed.accept(List.of());
       return;
     }
-    var body = new RequestBody(call, JobsReader.MAX_BODY_BYTES, 0);
     body.read(
         bodyTimeoutMs,
         json -> {
           List<Settlement> settlements = JobsReader.settlements(json);
-          body.release();
           if (settlements.isEmpty()) {
             place.take(JobPlaces.Priority.WORKER);
           }
+          // The login may have ended while the body arrived.
           authorize(call);
           proceed.accept(settlements);
         });
@@ -101,28 +105,25 @@ final class WorkHandler {
 
   /**
    * @param send gets the jobs while the call is open, and must release them
+   * @return a future that completes when the broker has ended the request
    */
-  private <H> void take(
+  private <H> CompletableFuture<?> take(
       JobCall call, JobPlaces.Place place, JobRequest<H> request, Consumer<Jobs<H>> send) {
     boolean onlyTakes = request.settlements().isEmpty() && request.maxJobs() > 0;
     if (onlyTakes) {
       checkQuota(call);
     }
     boolean isTurnedAway = onlyTakes && request.waitMs() > 0 && !startWaiting(call, place);
-    Runnable abandon =
-        call.queues()
-            .work(
-                call.caller(),
-                isTurnedAway ? request.withoutWait() : request,
-                work -> call.loop().runOnContext(_ -> work.run()),
-                reply -> {
-                  place.stopWaiting();
-                  // A call that has ended has abandoned its request, and so gets no jobs.
-                  call.step(() -> onReply(call, reply, isTurnedAway, send));
-                });
-    if (!call.isOver()) {
-      call.onEnd(abandon);
-    }
+    var ended = new CompletableFuture<Void>();
+    call.work(
+        isTurnedAway ? request.withoutWait() : request,
+        reply -> {
+          ended.complete(null);
+          place.stopWaiting();
+          // A call that has ended has abandoned its request, and so gets no jobs.
+          call.step(() -> onReply(call, reply, isTurnedAway, send));
+        });
+    return ended;
   }
 
   private static void authorize(JobCall call) {

@@ -84,9 +84,6 @@ class BatchTest {
   @AfterEach
   void hasFreedItsMemory() throws Exception {
     Poll.await(() -> broker.server().memory().usedBytes() == 0);
-    JobErrors errors = broker.sessions().jobErrors();
-    Poll.await(() -> errors.tryReserve(JobErrors.MAX_RESERVED_CHARS));
-    errors.release(JobErrors.MAX_RESERVED_CHARS);
   }
 
   @AfterAll
@@ -278,35 +275,13 @@ class BatchTest {
       assertEquals(-1, socket.getInputStream().read());
       // The server's only event loop ends the call before it finishes this request.
       assertEquals(404, server.post("/v1/topics/missing/batch", "").statusCode());
+      assertTrue(broker.server().memory().usedBytes() >= body.length(), "the body stays reserved");
     } finally {
       release.complete(null);
     }
 
     assertEquals(List.of("1#1"), names(ok(server.post(workPath() + "?wait=20s", ""))));
     assertEquals("why", errorOf(receipt));
-  }
-
-  @Test
-  void withoutMemoryForItsErrorAJobIsStillSettled() {
-    ok(send(each(4, "{\"value\":\"%d\"}")));
-    List<String> receipts = receipts(work(4, ""));
-    String reject = "{\"reject\":[{\"receipt\":\"%s\",\"error\":\"%s\"}]}";
-    JobErrors errors = broker.sessions().jobErrors();
-    int others = JobErrors.MAX_RESERVED_CHARS - "fits".length();
-    assertTrue(errors.tryReserve(others));
-    try {
-      work(0, reject.formatted(receipts.get(0), "too long"));
-      work(0, reject.formatted(receipts.get(1), "fits"));
-      String single = "/v1/receipts/%s/reject";
-      assertEquals(204, server.post(single.formatted(receipts.get(2)), "too long").statusCode());
-      assertEquals(204, server.post(single.formatted(receipts.get(3)), "fits").statusCode());
-    } finally {
-      errors.release(others);
-    }
-
-    assertEquals(
-        List.of("", "fits", "", "fits"), receipts.stream().map(BatchTest::errorOf).toList());
-    assertEquals(410, server.post("/v1/receipts/" + receipts.get(0) + "/accept", "").statusCode());
   }
 
   @Test

@@ -32,8 +32,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bodies that are slow, incomplete, too large or too many. */
 @ExtendWith(BufferLeaks.class)
@@ -164,20 +162,19 @@ class SendLimitsTest {
   }
 
   @Test
-  void aStalledBodyLeavesMemoryWhenOthersWait() throws Exception {
-    try (Socket socket = server.open(HALF)) {
-      Poll.await(() -> memory.usedBytes() > 0);
-      memory.addToFrames(memory.limitBytes());
-      var frame = new Reservation(50_000, memory.nextArrival(), () -> {});
-      memory.reserve(frame, false);
-      Poll.await(() -> memory.usedBytes() == memory.limitBytes());
-
-      memory.cancel(frame);
-      memory.release(memory.limitBytes());
-      socket.getOutputStream().write("def".getBytes(UTF_8));
+  void aStalledBodyLeavesMemoryThatIsShort() throws Exception {
+    long half = memory.limitBytes() / 2;
+    memory.addToFrames(half);
+    var writes = new AtomicInteger();
+    broker.beforeSpoolWrite(writes::incrementAndGet);
+    String head = HEAD + "Content-Length: %d\r\n\r\n".formatted(LARGE.length() + 1);
+    try (Socket socket = server.open(head + LARGE.substring(0, 20_000))) {
+      Poll.await(() -> writes.get() > 0 && memory.usedBytes() < half + 9000);
+      socket.getOutputStream().write((LARGE.substring(20_000) + "!").getBytes(UTF_8));
       assertTrue(response(socket).startsWith("HTTP/1.1 200"));
     }
-    assertEquals("abcdef", stored(0));
+    memory.release(half);
+    assertEquals(LARGE + "!", stored(0));
   }
 
   @Test
@@ -247,30 +244,19 @@ class SendLimitsTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1})
-  void aBodyThatTheDiskRefusesStaysInMemoryWhileItFits(int goodWrites) throws Exception {
-    var writes = new AtomicInteger();
+  @Test
+  void aFullDiskRefusesOnlyLargeBodiesWhileMemoryIsShort() {
     broker.beforeSpoolWrite(() -> {
-      if (writes.getAndIncrement() >= goodWrites) {
-        throw new IOException("No space left on device");
-      }
+      throw new IOException("No space left on device");
     });
-    long half = memory.limitBytes() / 2;
-    memory.addToFrames(half);
-    String head = HEAD + "Content-Length: %d\r\n\r\n".formatted(LARGE.length() + 1);
-    try (Socket socket = server.open(head + LARGE.substring(0, 20_000))) {
-      Poll.await(() -> writes.get() == 1 && (goodWrites == 0 || memory.usedBytes() < half + 9000));
-      socket.getOutputStream().write(LARGE.substring(20_000).getBytes(UTF_8));
-      Poll.await(() -> writes.get() > goodWrites);
-      socket.getOutputStream().write('!');
-      assertTrue(response(socket).startsWith("HTTP/1.1 200"));
-    }
-    assertEquals(LARGE + "!", stored(0));
-
-    memory.addToFrames(half);
+    long others = memory.limitBytes() * 7 / 8;
+    memory.addToFrames(others);
     assertError(503, "no free memory", server.post(PATH, LARGE));
-    memory.release(2 * half);
+    assertEquals(200, server.post(PATH, "small").statusCode());
+    memory.release(others);
+
+    assertEquals(200, server.post(PATH, LARGE).statusCode());
+    assertEquals(List.of("small", LARGE), List.of(stored(0), stored(1)));
   }
 
   @Test

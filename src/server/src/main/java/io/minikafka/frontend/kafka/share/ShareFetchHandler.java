@@ -5,6 +5,7 @@ import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.fetch.FetchEncoder;
 import io.minikafka.broker.share.ShareFetch;
 import io.minikafka.broker.share.ShareSession;
+import io.minikafka.broker.share.ShareTake;
 import io.minikafka.codec.Bytes;
 import io.minikafka.frontend.kafka.BlobRecords;
 import io.minikafka.frontend.kafka.KafkaBroker;
@@ -103,10 +104,8 @@ final class ShareFetchHandler {
             request.shareAcquireMode() == BATCH_OPTIMIZED,
             closes),
         call,
-        result -> {
-          result.acknowledgementErrors().putAll(acknowledgements.invalid);
-          return fetchResponse(request.groupId(), named, result, call);
-        });
+        acknowledgements,
+        result -> fetchResponse(request.groupId(), named, result, call));
   }
 
   void acknowledge(ShareAcknowledgeRequestData request, KafkaCall call) {
@@ -140,10 +139,8 @@ final class ShareFetchHandler {
         session.orElseThrow(),
         new ShareFetch.Request(acknowledgements.valid, 0, 0, 0, false, epoch == CLOSE_SESSION),
         call,
-        result -> {
-          result.acknowledgementErrors().putAll(acknowledgements.invalid);
-          return acknowledgeResponse(named, result, call);
-        });
+        acknowledgements,
+        result -> acknowledgeResponse(named, result, call));
   }
 
   private static Errors advance(Optional<ShareSession> session, int epoch) {
@@ -159,6 +156,7 @@ final class ShareFetchHandler {
       ShareSession session,
       ShareFetch.Request request,
       KafkaCall call,
+      Acknowledgements acknowledgements,
       Function<ShareFetch.Response, ApiMessage> translate) {
     new ShareFetch(
             session,
@@ -166,6 +164,7 @@ final class ShareFetchHandler {
             encoder,
             reply -> {
               if (reply instanceof Reply.Answer<ShareFetch.Response>(var result)) {
+                result.acknowledgementErrors().putAll(acknowledgements.invalid);
                 call.guard(() -> call.respond(translate.apply(result)));
               } else {
                 call.abandon();
@@ -202,7 +201,7 @@ final class ShareFetchHandler {
           call.warn("Share group '%s' has to wait: %s".formatted(Echo.of(group), why.message()));
         }
       }
-      ShareFetch.Delivery delivery = result.deliveries().get(id);
+      ShareTake.Delivery delivery = result.deliveries().get(id);
       if (delivery != null) {
         partition
             .setRecords(new BlobRecords(delivery.records()))

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @NullMarked
-class JobQueuesTest {
+class WorkTest {
   private static final int SESSION_MS = 45_000;
 
   private JobsRig rig;
@@ -186,7 +186,7 @@ class JobQueuesTest {
   }
 
   private static Settlement as(Action action, Taken job) {
-    return new Settlement(job.receipt(), action, "");
+    return new Settlement(job.receipt(), action, "", 0);
   }
 
   private static Worked worked(Reply<Worked> reply) {
@@ -200,6 +200,7 @@ class JobQueuesTest {
   void disconnectUsesNoAttempt() {
     Request waiting = rig.next(20_000);
     waiting.abandon().run();
+    rig.advanceMs(0);
     assertInstanceOf(Reply.Abandoned.class, waiting.reply().resultNow());
     rig.send(0, "job");
     for (int i = 0; i < 10; i++) {
