@@ -26,9 +26,13 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Checks groups, transactions and connections, one page at a time. Never blocks. */
+/**
+ * The checks of {@code doctor} that concern applications: lagging groups, queues, open
+ * transactions, connections and dead letters. Long lists are read one page at a time, and no method
+ * blocks.
+ */
 final class ClientChecks {
-  /** As in the alert in deploy/k8s. */
+  /** An older transaction counts as broken. The alert in deploy/k8s has the same threshold. */
   private static final long STUCK_TRANSACTION_S = 300;
 
   private static final int PAGE_SIZE = 1000;
@@ -41,7 +45,7 @@ final class ClientChecks {
     this.access = access;
   }
 
-  /** The findings of both lag and queues, from one pass over the groups. */
+  /** Returns the findings about lag and about queues together, so the groups are read only once. */
   CompletableFuture<Result<List<Finding>>> groups(long nowMs) {
     List<Finding> found = new ArrayList<>();
     return controls
@@ -55,7 +59,10 @@ final class ClientChecks {
             refusal -> refusal.isPresent() ? Result.refused(refusal.get()) : Result.done(found));
   }
 
-  /** Each page of the manual stands for one kind of finding, and no kind hides another. */
+  /**
+   * Shortens one check's findings. Each kind of finding is shortened separately, so that many of
+   * one kind cannot hide another. Findings are of one kind if they link to the same manual page.
+   */
   static List<Finding> summarize(Check check, List<Finding> found) {
     return found.stream()
         .filter(finding -> finding.check() == check)
@@ -67,7 +74,10 @@ final class ClientChecks {
         .toList();
   }
 
-  /** A queue is not behind while it is paused, or if its only unfinished jobs take long. */
+  /**
+   * Whether a consumer should be reducing the partition's lag. In a queue, that needs workers and
+   * waiting jobs, and no pause. Jobs that merely run for long do not mean that the queue is behind.
+   */
   private static boolean hasConsumer(GroupLag group, PartitionLag partition) {
     return group
         .queue()
@@ -81,11 +91,15 @@ final class ClientChecks {
         .orElse(!partition.owner().isEmpty());
   }
 
+  /**
+   * Returns at most one finding about the group's lag. The partitions that the user may describe
+   * are checked first. A problem in the other partitions is reported without its details.
+   */
   static Stream<Finding> lag(
       String group, Predicate<PartitionLag> hasConsumer, List<PartitionLag> all, Access access) {
     List<PartitionLag> partitions = all.stream().filter(PartitionLag::isFromCommit).toList();
-    // A group may run only now and then, or may have left a topic. Without a consumer, lag is
-    // therefore a risk only near a deletion.
+    // Lag without a consumer is normal, because a group may run only now and then, or may have left
+    // the topic. It is reported only if retention deletes the unread records.
     Function<List<PartitionLag>, Optional<Finding>> check =
         some ->
             unread(group, some).or(() -> behind(group, some.stream().filter(hasConsumer).toList()));

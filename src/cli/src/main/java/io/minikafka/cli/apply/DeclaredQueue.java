@@ -13,13 +13,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The {@code topics} and {@code start} of a group in the file. The broker uses a start only once,
- * so the file can be applied again without moving the group.
+ * A queue that the file declares: a group, the topics whose jobs it runs, and where it starts in
+ * them. A start applies only to a topic in which the group has no offsets, so applying the file
+ * again never moves the group.
  *
- * <p>Each start is decided while planning. The workers of one group can therefore finish jobs
- * before the next group is started, and that group still gets them.
+ * <p>If the file names no start, the broker chooses one, depending on what other groups have done
+ * in the topic. The plan asks for that choice before it changes anything. Otherwise the workers of
+ * the file's first queue could finish some jobs, and its second queue would no longer get them.
  *
- * @param start its own, or else the group's {@code share.auto.offset.reset}; empty without both
+ * @param start the group's {@code start}, or else its {@code share.auto.offset.reset}, or empty
  */
 record DeclaredQueue(String group, Map<String, YamlValue> topics, String start) {
   private static final Map<String, QueueStart> STARTS =
@@ -46,7 +48,9 @@ record DeclaredQueue(String group, Map<String, YamlValue> topics, String start) 
   }
 
   /**
-   * @param started the topics in which the group has offsets
+   * Adds a step for each topic in which the group has yet to start.
+   *
+   * @param started the topics in which the group already has offsets
    */
   void plan(Plan plan, AdminOption admin, List<String> started) throws CallFailedException {
     for (var entry : topics.entrySet()) {
@@ -58,7 +62,7 @@ record DeclaredQueue(String group, Map<String, YamlValue> topics, String start) 
               throw new IOException(
                   "topic '%s' would be pruned; add it to the section topics".formatted(topic));
             }
-            // Only a worker's first fetch can look up a start by time.
+            // A start such as by_duration gets no step. The first worker's fetch looks it up.
             if (!started.contains(topic) && STARTS.containsKey(start)) {
               planStart(plan, admin, topic);
             }
@@ -66,6 +70,7 @@ record DeclaredQueue(String group, Map<String, YamlValue> topics, String start) 
     }
   }
 
+  /** Asks the broker in a dry run where the group would start, and plans exactly that start. */
   private void planStart(Plan plan, AdminOption admin, String topic) throws IOException {
     var request =
         GroupServiceStartQueueRequest.newBuilder()
@@ -78,7 +83,8 @@ record DeclaredQueue(String group, Map<String, YamlValue> topics, String start) 
       if (e.code() != Status.Code.NOT_FOUND || !plan.has(Step.Action.CREATE, "topic", topic)) {
         throw e;
       }
-      // Every job of a new topic is new, also one that arrives before this step.
+      // The plan creates the topic, so the broker cannot choose yet. Starting at the beginning
+      // includes the jobs that arrive between the topic's creation and this step.
       request.setStart(QueueStart.QUEUE_START_EARLIEST);
     }
     if (request.getStart() != QueueStart.QUEUE_START_UNSPECIFIED) {
