@@ -530,6 +530,18 @@ components:
         retrying: {type: integer, format: int64}
         failed: {type: integer, format: int64}
         waitingAtMost: {description: "Whether waiting is an upper bound, because of transactions or compaction.", type: boolean}
+        stopped:
+          description: Present while a limit keeps new jobs waiting. Retries that are due still run.
+          type: object
+          required: [code, reason, fix]
+          properties:
+            code: {type: string, enum: [too_many_retries, upgrade_not_finalized, memory]}
+            reason: {type: string}
+            fix: {type: string}
+        forgotten:
+          description: Failed jobs that were dropped for lack of space, and cannot be listed or sent back. Absent if there are none.
+          type: integer
+          format: int64
     ListedJob:
       description: What the broker does not know is absent, such as the key of a deleted record.
       type: object

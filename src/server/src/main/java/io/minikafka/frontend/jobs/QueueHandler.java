@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.minikafka.broker.queue.admin.QueuedJobPage;
 import io.minikafka.broker.queue.admin.QueuedJobQuery;
 import io.minikafka.broker.records.search.RecordPreview;
+import io.minikafka.group.DeliveryStop;
 import io.minikafka.group.record.DeliveredRange.Failure;
 import io.minikafka.group.share.JobCounts;
 import io.minikafka.group.share.QueueStatus;
@@ -75,21 +76,32 @@ final class QueueHandler {
         });
   }
 
-  private static JsonObject status(QueueStatus status) {
-    JsonObject json = counts(status.total()).put("paused", status.pausedAtMs().isPresent());
+  static JsonObject status(QueueStatus status) {
+    JsonObject json =
+        counts(status.total(), status.stopped(), status.forgotten())
+            .put("paused", status.pausedAtMs().isPresent());
     status.pausedAtMs().ifPresent(ms -> json.put("pausedAt", ms));
     var topics = new JsonObject();
-    status.topics().forEach(topic -> topics.put(topic.name(), counts(topic.counts())));
+    status
+        .topics()
+        .forEach(topic ->
+            topics.put(topic.name(), counts(topic.counts(), topic.stopped(), topic.forgotten())));
     return json.put("hasWorkers", status.hasWorkers()).put("topics", topics);
   }
 
-  private static JsonObject counts(JobCounts counts) {
-    return new JsonObject()
-        .put("waiting", counts.waiting())
-        .put("running", counts.running())
-        .put("retrying", counts.retrying())
-        .put("failed", counts.failed())
-        .put("waitingAtMost", counts.isWaitingAtMost());
+  private static JsonObject counts(
+      JobCounts counts, Optional<DeliveryStop> stopped, long forgotten) {
+    var json =
+        new JsonObject()
+            .put("waiting", counts.waiting())
+            .put("running", counts.running())
+            .put("retrying", counts.retrying())
+            .put("failed", counts.failed())
+            .put("waitingAtMost", counts.isWaitingAtMost());
+    stopped.ifPresent(why ->
+        json.put(
+            "stopped", JsonObject.of("code", word(why), "reason", why.reason(), "fix", why.fix())));
+    return putIf(json, forgotten > 0, "forgotten", forgotten);
   }
 
   private static JsonObject page(QueuedJobPage page) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.minikafka.frontend.http.JobPaths;
+import io.minikafka.group.DeliveryStop;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,6 +82,18 @@ class OpenApiTest {
     }
     JsonNode next = api.get("paths").get(JobRoute.NEXT.template());
     assertEquals(headers, names(next.at("/post/responses/200/headers")));
+  }
+
+  @Test
+  void hasEveryReasonWhyDeliveryStops() {
+    assertEquals(
+        Arrays.stream(DeliveryStop.values())
+            .map(one -> one.name().toLowerCase(Locale.ROOT))
+            .toList(),
+        api.at("/components/schemas/Counts/properties/stopped/properties/code/enum")
+            .valueStream()
+            .map(JsonNode::asText)
+            .toList());
   }
 
   @Test

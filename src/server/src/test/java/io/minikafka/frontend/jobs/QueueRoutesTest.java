@@ -18,18 +18,23 @@ import io.minikafka.broker.queue.admin.QueueAdministration;
 import io.minikafka.broker.queue.admin.QueuedJobPage;
 import io.minikafka.broker.queue.admin.QueuedJobQuery;
 import io.minikafka.caller.Caller;
+import io.minikafka.group.DeliveryStop;
+import io.minikafka.group.share.JobCounts;
+import io.minikafka.group.share.QueueStatus;
 import io.minikafka.group.share.QueueView.Cursor;
 import io.minikafka.group.share.QueuedJobStatus.State;
 import io.minikafka.net.BufferLeaks;
 import io.minikafka.result.Result;
 import io.minikafka.security.TestAcls;
 import io.minikafka.suite.Poll;
+import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -82,6 +87,43 @@ class QueueRoutesTest {
     worker.take();
     settle(worker.take(), "release", "timeout");
     settle(worker.take(), "reject", "no \"such\" mailbox");
+  }
+
+  @Test
+  void countsSayWhyDeliveryHasStoppedAndHowManyFailuresAreForgotten() {
+    start(1);
+    var full =
+        new QueueStatus.Topic("full", JobCounts.NONE, true, Optional.of(DeliveryStop.MEMORY), 7);
+    var fine = new QueueStatus.Topic("fine", JobCounts.NONE, true);
+    JsonObject json =
+        QueueHandler.status(
+            new QueueStatus("g", List.of(fine, full), OptionalLong.empty(), OptionalLong.empty()));
+
+    for (JsonObject counts : List.of(json, json.getJsonObject("topics").getJsonObject("full"))) {
+      assertEquals("memory", counts.getJsonObject("stopped").getString("code"));
+      assertEquals(7, counts.getLong("forgotten"));
+    }
+    JsonObject healthy = json.getJsonObject("topics").getJsonObject("fine");
+    assertFalse(healthy.containsKey("stopped") || healthy.containsKey("forgotten"));
+  }
+
+  @Test
+  void snoozedJobsWaitForTheirDelayAndUseNoAttempt() {
+    start(1);
+    List.of("a", "b").forEach(key -> send("jobs", key));
+    String first = HttpWorker.header(worker.take(), JobHeaders.RECEIPT);
+    String second = HttpWorker.header(worker.take(), JobHeaders.RECEIPT);
+    assertEquals(204, server.post("/v1/receipts/" + first + "/return?delay=1h", "").statusCode());
+    String body = "{\"return\":[{\"receipt\":\"%s\",\"delayMs\":86400000}]}".formatted(second);
+    assertEquals(200, server.post(GROUP + "/topics/jobs/work?max=0", body).statusCode());
+
+    assertEquals(List.of(), worker.drain());
+    for (int hours : new int[] {2, 23}) {
+      broker.moveClock(hours * 3_600_000L);
+      assertEquals(
+          List.of("#1"),
+          worker.drain().stream().map(job -> job.substring(job.indexOf('#'))).toList());
+    }
   }
 
   @Test
