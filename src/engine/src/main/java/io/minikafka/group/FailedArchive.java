@@ -18,14 +18,14 @@ import java.util.TreeMap;
  * <p>An archived page is an ordinary record of the offsets log, so it is written, backed up,
  * restored and deleted with its group. Memory keeps only its {@link Summary}. To change a page, the
  * broker reads it from the log and passes it in a request, which is refused if the page has changed
- * since. No delivery needs an archived page.
+ * since. No delivery needs an archived page; see {@link Reruns}.
  */
 public final class FailedArchive {
   public static final int PAGE_RANGES = 4_096;
 
   /** A page's offsets, from {@code first} to before {@code end}, can enclose those of others. */
   public record Summary(
-      FailedKey key, long first, long end, long count, int ranges, long newestMs) {
+      FailedKey key, long first, long end, long count, int ranges, long oldestMs, long newestMs) {
     public static Summary of(FailedPage page) {
       List<FailedRange> ranges = page.ranges();
       return new Summary(
@@ -34,6 +34,7 @@ public final class FailedArchive {
           ranges.getLast().end(),
           FailedRange.count(ranges),
           ranges.size(),
+          ranges.stream().mapToLong(FailedRange::atMs).min().orElseThrow(),
           FailedRange.newestMs(ranges));
     }
 
@@ -95,7 +96,13 @@ public final class FailedArchive {
       key = new FailedKey(group, partition, key.page() + 1);
     }
     if (!disjoint.isEmpty()) {
+      new Reruns(context.table.offsets(group)).delete(context, key);
       context.write(new FailedPage(key, disjoint, 0));
     }
+  }
+
+  public void delete(EventContext context, FailedKey page) {
+    new Reruns(context.table.offsets(group)).delete(context, page);
+    context.delete(page);
   }
 }

@@ -158,7 +158,7 @@ public final class FailedRecords {
     remove(context, partition, first, end);
     archive.summariesOf(partition).stream()
         .filter(page -> page.first() >= first && page.end() <= end)
-        .forEach(page -> context.delete(page.key()));
+        .forEach(page -> archive.delete(context, page.key()));
   }
 
   void deleteIf(EventContext context, Predicate<PartitionId> which) {
@@ -186,7 +186,7 @@ public final class FailedRecords {
   void forgetOldestArchived(EventContext context) {
     Summary oldest =
         Collections.min(archive.summaries(), Comparator.comparingLong(Summary::newestMs));
-    context.delete(oldest.key());
+    archive.delete(context, oldest.key());
     countForgotten(context, oldest.key().partition(), oldest.count());
   }
 

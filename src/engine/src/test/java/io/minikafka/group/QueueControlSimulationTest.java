@@ -10,17 +10,24 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
+import io.minikafka.group.FailedArchive.Summary;
+import io.minikafka.group.admin.AdminEvent;
 import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.record.DeliveredRange.Failure;
+import io.minikafka.group.record.FailedRange;
 import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.record.GroupRecord.FailedPage;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.share.Acknowledgement;
 import io.minikafka.group.share.Acknowledgement.Action;
+import io.minikafka.group.share.FailureRequest;
 import io.minikafka.group.share.JobCounts;
 import io.minikafka.group.share.JobLog;
 import io.minikafka.group.share.LogBounds;
 import io.minikafka.group.share.OffsetRange;
+import io.minikafka.group.share.PartitionFailures;
+import io.minikafka.group.share.PartitionFailures.Archived;
 import io.minikafka.group.share.Pause;
 import io.minikafka.group.share.Purge;
 import io.minikafka.group.share.QueueView;
@@ -28,6 +35,7 @@ import io.minikafka.group.share.QueuedJobStatus;
 import io.minikafka.group.share.QueuedJobStatus.State;
 import io.minikafka.group.share.Queues;
 import io.minikafka.group.share.SendState;
+import io.minikafka.group.share.ShareProtocol;
 import io.minikafka.group.share.ShareRequest;
 import io.minikafka.group.share.ShareResponse;
 import io.minikafka.group.share.Worker;
@@ -39,6 +47,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
@@ -46,6 +55,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -54,9 +64,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * HTTP and Kafka workers run the jobs of three partitions, while an operator pauses, purges and
- * redrives the queue, changes its rate and order, and restarts the broker. A plain table of jobs
- * predicts the counts and lists after each step, and checks each delivery.
+ * HTTP and Kafka workers run and snooze the jobs of three partitions, while an operator pauses,
+ * purges, resets and redrives the queue, changes its rate and order, and restarts the broker.
+ * Failures move to the archive. A plain table of jobs predicts the counts and lists after each
+ * step, and checks each delivery.
  */
 @Scaled
 @Extended
@@ -77,7 +88,13 @@ class QueueControlSimulationTest {
     REDRIVE_IS_NOT_STORED,
     ORDER_IS_NOT_SET,
     RATE_IS_DOUBLED,
-    APPEND_WAKES_NOBODY
+    APPEND_WAKES_NOBODY,
+    SNOOZE_IS_NOT_STORED,
+    RESET_IS_NOT_STORED,
+    ARCHIVE_IS_NOT_STORED,
+    RERUNS_ARE_NOT_STORED,
+    /** Finished jobs can then make up for redriven ones. */
+    PURGE_ONLY_COMPARES_NUMBERS_OF_JOBS
   }
 
   @Test
@@ -95,7 +112,12 @@ class QueueControlSimulationTest {
             "purged lock after a restart",
             "paused restart",
             "stale preview",
+            "preview that only a redrive made stale",
+            "confirmed purge",
             "redriven job",
+            "snooze after a restart",
+            "archived failure",
+            "reset after a rerun",
             "several pages")) {
       assertTrue(seen.containsKey(what), "no " + what + " in " + seen);
     }
@@ -109,7 +131,12 @@ class QueueControlSimulationTest {
     "REDRIVE_IS_NOT_STORED, counts",
     "ORDER_IS_NOT_SET, out of order",
     "RATE_IS_DOUBLED, above the rate",
-    "APPEND_WAKES_NOBODY, still waits"
+    "APPEND_WAKES_NOBODY, still waits",
+    "SNOOZE_IS_NOT_STORED, counts",
+    "RESET_IS_NOT_STORED, counts",
+    "ARCHIVE_IS_NOT_STORED, counts",
+    "RERUNS_ARE_NOT_STORED, counts",
+    "PURGE_ONLY_COMPARES_NUMBERS_OF_JOBS, stale purge"
   })
   void faultIsFound(Fault fault, String violation) {
     String message =
@@ -140,6 +167,10 @@ class QueueControlSimulationTest {
     long untilMs;
     @Nullable Worker worker;
     boolean isPurged;
+    boolean isSnoozed;
+
+    /** A reset hides the failure, and the next delivery ends it. */
+    boolean hasFailure;
 
     Job(PartitionId partition, int offset) {
       this.partition = partition;
@@ -155,7 +186,9 @@ class QueueControlSimulationTest {
     }
 
     void end(State next) {
-      state = next;
+      hasFailure |= next == State.FAILED;
+      state = hasFailure && next == State.FINISHED ? State.FAILED : next;
+      isSnoozed = false;
       worker = null;
       isPurged = false;
     }
@@ -169,6 +202,15 @@ class QueueControlSimulationTest {
       sinceMs = (nowMs / (delayMs / 8) + 1) * (delayMs / 8);
       untilMs = sinceMs + delayMs;
       requeue(State.RETRYING);
+    }
+
+    void snooze(long nowMs, long delayMs) {
+      long stepMs = Long.highestOneBit(Math.max(1, delayMs / 8));
+      attempts--;
+      sinceMs = 0;
+      untilMs = Math.ceilDiv(nowMs + delayMs, stepMs) * stepMs;
+      requeue(State.RETRYING);
+      isSnoozed = state == State.RETRYING;
     }
 
     void passTime(long nowMs) {
@@ -206,8 +248,14 @@ class QueueControlSimulationTest {
     /** The times of the deliveries since the rate was set. */
     final List<Long> deliveredAtMs = new ArrayList<>();
 
+    /** Each version of an archived page in the first {@link #recordsSeen} records of the log. */
+    final Map<Summary, FailedPage> archive = new HashMap<>();
+
+    int recordsSeen;
     OptionalLong pausedAtMs = OptionalLong.empty();
     Optional<Purge.Scope> preview = Optional.empty();
+    boolean isRedrivenSincePreview;
+    boolean isStale;
     boolean isOrdered;
     int rate;
     int waitingRequests;
@@ -225,10 +273,11 @@ class QueueControlSimulationTest {
       driver.configure(GroupConfigKey.SHARE_SESSION_TIMEOUT_MS, 1_800_000);
       driver.losesRecordsOf =
           event ->
-              event instanceof GroupEvent.Request(var _, var _, var request)
-                  && ((fault == Fault.PAUSE_IS_NOT_STORED && request instanceof Pause)
-                      || (fault == Fault.REDRIVE_IS_NOT_STORED
-                          && request instanceof ShareRequest.RedriveFailed));
+              (fault == Fault.RESET_IS_NOT_STORED && event instanceof AdminEvent.SetOffsets)
+                  || (event instanceof GroupEvent.Request(var _, var _, var request)
+                      && ((fault == Fault.PAUSE_IS_NOT_STORED && request instanceof Pause)
+                          || (fault == Fault.REDRIVE_IS_NOT_STORED
+                              && request instanceof ShareRequest.RedriveFailed)));
       driver.join("kafka");
     }
 
@@ -236,12 +285,20 @@ class QueueControlSimulationTest {
       fetch();
       for (int step = 0; step < STEPS; step++) {
         int dice = random.nextInt(1_000);
-        if (dice < 60) {
+        if (preview.isPresent() && random.nextInt(30) == 0) {
+          purge();
+        } else if (dice < 60) {
           append();
         } else if (dice < 380) {
           fetch();
         } else if (dice < 800) {
           settle();
+        } else if (dice < 806) {
+          reset();
+        } else if (dice < 816) {
+          archiveFailures();
+        } else if (dice < 820) {
+          mergeArchive();
         } else if (dice < 960) {
           driver.advance(random.nextInt(80));
           passTime();
@@ -249,7 +306,7 @@ class QueueControlSimulationTest {
           restart();
         } else if (dice < 980) {
           pause(pausedAtMs.isEmpty() && random.nextInt(3) == 0);
-        } else if (dice < 986) {
+        } else if (dice < 984) {
           purge();
         } else if (dice < 995) {
           redrive();
@@ -260,6 +317,7 @@ class QueueControlSimulationTest {
         checkNobodyWaitsInVain();
         if (step % 10 == 0) {
           compareLists();
+          compareFailures();
         }
       }
     }
@@ -327,23 +385,30 @@ class QueueControlSimulationTest {
       assertInstanceOf(ShareResponse.Acquired.class, outcome)
           .ranges()
           .forEach((id, ranges) -> {
+            // Otherwise new jobs and older ones take turns.
+            boolean isLowestFirst =
+                isOrdered
+                    || (worker.token() == null
+                        && jobs(id).stream().noneMatch(job -> job.isSnoozed));
             for (DeliveredRange range : ranges) {
               jobs(id)
                   .subList((int) range.first(), (int) range.end())
-                  .forEach(job -> deliver(job, range.count(), worker));
+                  .forEach(job -> deliver(job, range.count(), worker, isLowestFirst));
             }
           });
     }
 
-    void deliver(Job job, int attempt, Worker worker) {
+    void deliver(Job job, int attempt, Worker worker, boolean isLowestFirst) {
       assertTrue(pausedAtMs.isEmpty(), "a delivery during a pause");
       assertEquals(State.WAITING, job.state, "the state of a delivered job");
-      if (isOrdered || worker.token() == null) {
+      if (isLowestFirst) {
         assertEquals(Optional.of(job), next(job.partition), "a delivery out of order");
       }
       assertEquals(++job.attempts, attempt, "the attempt");
       job.state = State.RUNNING;
       job.worker = worker;
+      job.isSnoozed = false;
+      job.hasFailure = false;
       job.sinceMs = driver.nowMs;
       job.untilMs = driver.nowMs + LOCK_MS;
       see("ordered retry", isOrdered && attempt > 1);
@@ -386,18 +451,24 @@ class QueueControlSimulationTest {
       Job job = running.get(random.nextInt(running.size()));
       Worker worker = Optional.ofNullable(job.worker).orElseThrow();
       Action action = List.of(Action.values()).get(random.nextInt(Action.values().length));
+      long delayMs =
+          action == Action.RETURN && random.nextBoolean() ? 1 + random.nextInt(2_000) : 0;
       switch (action) {
         case FINISH -> job.end(State.FINISHED);
         case REJECT -> job.end(State.FAILED);
         case RELEASE -> job.release(driver.nowMs);
         case RETURN -> {
-          job.attempts--;
-          job.requeue(State.WAITING);
+          if (delayMs > 0) {
+            job.snooze(driver.nowMs, delayMs);
+          } else {
+            job.attempts--;
+            job.requeue(State.WAITING);
+          }
         }
         case RENEW -> job.untilMs = driver.nowMs + LOCK_MS;
       }
       UUID token = worker.token();
-      if (token != null) {
+      if (token != null && delayMs == 0) {
         var one = new ShareRequest.Settlement(job.partition, job.offset, token, action);
         var settled =
             ask(
@@ -407,7 +478,8 @@ class QueueControlSimulationTest {
       } else {
         var acks =
             Map.of(
-                job.partition, List.of(new Acknowledgement(job.offset, job.offset + 1L, action)));
+                job.partition,
+                List.of(new Acknowledgement(job.offset, job.offset + 1L, action, delayMs)));
         var request = new ShareRequest.Fetch(worker, acks, ShareRequest.Demand.NONE, false);
         assertEquals(Map.of(), ask(ShareResponse.Fetched.class, request).rejected());
       }
@@ -422,9 +494,16 @@ class QueueControlSimulationTest {
           "several pages",
           driver.groups.snapshot().stream().anyMatch(GroupRecord.DeliveryPage.class::isInstance));
       see("paused restart", pausedAtMs.isPresent());
-      if (fault == Fault.PURGED_LOCKS_ARE_NOT_STORED) {
-        driver.log.replaceAll(World::withoutPurges);
-      }
+      driver.log.replaceAll(record ->
+          switch (fault) {
+            case PURGED_LOCKS_ARE_NOT_STORED -> without(DeliveredRange::isPurged, record);
+            case SNOOZE_IS_NOT_STORED -> without(DeliveredRange::isSnoozed, record);
+            case ARCHIVE_IS_NOT_STORED, RERUNS_ARE_NOT_STORED ->
+                isLost(record) ? new GroupRecord.Tombstone(record.key()) : record;
+            default -> record;
+          });
+      see("snooze after a restart", !jobs(job -> job.isSnoozed).isEmpty());
+      isStale = true;
       driver.restart();
       waitingRequests = 0;
       refillsSinceMs = driver.nowMs;
@@ -437,14 +516,21 @@ class QueueControlSimulationTest {
       }
     }
 
-    static GroupRecord withoutPurges(GroupRecord record) {
+    boolean isLost(GroupRecord record) {
+      return fault == Fault.RERUNS_ARE_NOT_STORED
+          ? record instanceof GroupRecord.Redriven
+          : record instanceof FailedPage page && page.key().isArchived();
+    }
+
+    /** Drops the release times of the matching ranges. */
+    static GroupRecord without(Predicate<DeliveredRange> which, GroupRecord record) {
       return record instanceof GroupRecord.Commit(var key, var commit)
           ? new GroupRecord.Commit(
               key,
               commit.withDeliveries(
                   commit.deliveries().stream()
                       .map(one ->
-                          one.isPurged()
+                          which.test(one)
                               ? new DeliveredRange(one.first(), one.end(), one.count())
                                   .withClaim(one.claim())
                               : one)
@@ -466,22 +552,32 @@ class QueueControlSimulationTest {
               job.isUnfinished() && job.offset < ends.getOrDefault(job.partition, Long.MAX_VALUE));
       long queued = affected.stream().filter(Job::isQueued).count();
       boolean applies = preview.isPresent();
-      var request =
-          new Purge(
-              preview.filter(_ -> fault != Fault.PURGE_IGNORES_ITS_PREVIEW), this::log, !applies);
-      if (applies && affected.size() > preview.orElseThrow().unfinished()) {
+      Optional<Purge.Scope> sent = preview.filter(_ -> fault != Fault.PURGE_IGNORES_ITS_PREVIEW);
+      if (fault == Fault.PURGE_ONLY_COMPARES_NUMBERS_OF_JOBS) {
+        long requeues = ShareProtocol.requeues(driver.groups, "g");
+        sent = sent.map(scope -> new Purge.Scope(scope.ends(), requeues, scope.unfinished()));
+      }
+      var request = new Purge(sent, this::log, !applies);
+      if (applies && (isStale || isRedrivenSincePreview)) {
         assertInstanceOf(
-            GroupResult.Refused.class,
-            driver.send(request).resultNow(),
-            "a purge of more than its preview");
+            GroupResult.Refused.class, driver.send(request).resultNow(), "a stale purge");
         see("stale preview", true);
+        see(
+            "preview that only a redrive made stale",
+            !isStale && affected.size() <= preview.orElseThrow().unfinished());
         preview = Optional.empty();
         return;
       }
       for (Job job : applies ? affected : List.<Job>of()) {
-        job.isPurged = job.state == State.RUNNING;
-        job.state = job.isPurged ? State.RUNNING : State.FINISHED;
+        if (job.state == State.RUNNING) {
+          job.isPurged = true;
+        } else {
+          job.end(State.FINISHED);
+        }
       }
+      see("confirmed purge", applies);
+      isStale = false;
+      isRedrivenSincePreview = false;
       Purge.Done done = ask(Purge.Done.class, request);
       assertEquals(
           List.of(queued, affected.size() - queued),
@@ -499,9 +595,116 @@ class QueueControlSimulationTest {
           job.state = State.WAITING;
           job.attempts = 0;
         }
+        isRedrivenSincePreview |= job.hasFailure;
+        job.hasFailure = false;
       }
       var records = Map.of(id, List.of(new OffsetRange(first, jobs(id).size() + 1L)));
-      ask(GroupResult.Done.class, new ShareRequest.RedriveFailed(records));
+      ask(
+          GroupResult.Done.class,
+          new ShareRequest.RedriveFailed(records, archived().stream().map(this::read).toList()));
+    }
+
+    /** Moves a partition back, or to its end. */
+    void reset() {
+      PartitionId id = PARTITIONS.get(random.nextInt(PARTITIONS.size()));
+      int size = jobs(id).size();
+      int offset = random.nextBoolean() ? size : Math.max(0, size - random.nextInt(200));
+      see("reset after a rerun", archived().stream().anyMatch(page -> !page.reruns().isEmpty()));
+      for (Job job : jobs(id)) {
+        job.end(job.offset < offset ? State.FINISHED : State.WAITING);
+        job.attempts = 0;
+      }
+      isStale = true;
+      var stored =
+          Optional.ofNullable(driver.groups.positions("g").orElseThrow().commits().get(id));
+      var change = List.of(new AdminEvent.OffsetChange(id, stored, offset, 0, ""));
+      var result =
+          driver.ask(ticket ->
+              new AdminEvent.SetOffsets(
+                  ticket,
+                  "g",
+                  change,
+                  true,
+                  false,
+                  OptionalLong.empty(),
+                  _ -> OptionalLong.of(0),
+                  _ -> OptionalLong.of(size)));
+      assertInstanceOf(GroupResult.OffsetsSet.class, result.resultNow());
+    }
+
+    /** As if the groups needed the memory. */
+    void archiveFailures() {
+      driver.tell(
+          new GroupEvent.ProtocolEvent() {
+            @Override
+            public void handle(EventContext context) {
+              FailedRecords failed = context.table.offsets("g").failed;
+              if (failed.rangeCount() > 0) {
+                see("archived failure", true);
+                failed.shrink(context);
+              }
+            }
+
+            @Override
+            public GroupEvent.Effect effect() {
+              return GroupEvent.Effect.WRITE;
+            }
+          });
+    }
+
+    /** As the broker's upkeep does. */
+    void mergeArchive() {
+      for (PartitionFailures failed : failures()) {
+        List<FailedPage> pages = failed.archived().stream().map(this::read).toList();
+        ask(GroupResult.Done.class, new FailureRequest.Merge(failed.partition(), pages, 0));
+      }
+      assertTrue(
+          archived().stream().noneMatch(Archived::isOutdated), "a merge left an outdated page");
+    }
+
+    List<PartitionFailures> failures() {
+      return ShareProtocol.failed(driver.groups, "g", _ -> OptionalLong.empty());
+    }
+
+    List<Archived> archived() {
+      return failures().stream().flatMap(failed -> failed.archived().stream()).toList();
+    }
+
+    FailedPage read(Archived wanted) {
+      for (; recordsSeen < driver.log.size(); recordsSeen++) {
+        if (driver.log.get(recordsSeen) instanceof FailedPage page && page.key().isArchived()) {
+          archive.put(Summary.of(page), page);
+        }
+      }
+      return Objects.requireNonNull(
+          archive.get(wanted.summary()), "the counts include a page that the log lacks");
+    }
+
+    /** The offsets of the failed jobs of a partition, ascending. */
+    List<Long> listFailed(PartitionId id) {
+      List<FailedRange> ranges = new ArrayList<>();
+      for (PartitionFailures failed : failures()) {
+        if (failed.partition().equals(id)) {
+          ranges.addAll(failed.ranges());
+          failed.archived().forEach(page -> ranges.addAll(page.rangesOf(read(page))));
+        }
+      }
+      return ranges.stream()
+          .flatMap(one -> LongStream.range(one.first(), one.end()).boxed())
+          .sorted()
+          .toList();
+    }
+
+    void compareFailures() {
+      for (PartitionId id : PARTITIONS) {
+        assertEquals(
+            jobs(id).stream()
+                .filter(job -> job.state == State.FAILED)
+                .map(job -> (long) job.offset)
+                .toList(),
+            listFailed(id),
+            "the list of failed jobs");
+      }
     }
 
     void configure() {
@@ -532,12 +735,20 @@ class QueueControlSimulationTest {
     void compareCounts() {
       var status = view().status();
       assertEquals(pausedAtMs, status.pausedAtMs(), "the start of the pause");
+      // An outdated page counts too many until its next merge, but it lists the right jobs.
+      long excess = 0;
+      if (archived().stream().anyMatch(Archived::isOutdated)) {
+        excess =
+            status.total().failed()
+                - PARTITIONS.stream().mapToInt(id -> listFailed(id).size()).sum();
+        assertTrue(excess >= 0, "the counts lack failed jobs");
+      }
       assertEquals(
           new JobCounts(
               count(State.WAITING),
               count(State.RUNNING),
               count(State.RETRYING),
-              count(State.FAILED),
+              count(State.FAILED) + excess,
               false),
           status.total(),
           "the counts");

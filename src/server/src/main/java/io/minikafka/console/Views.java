@@ -124,6 +124,7 @@ final class Views {
         .action("groups/purge", it -> QueueActions.askPurge(it, false), QueueActions::purge)
         .action("groups/dismiss", it -> QueueActions.askPurge(it, true), QueueActions::purge)
         .action("groups/redrive", RedriveActions::ask, RedriveActions::redrive)
+        .post("groups/redrive/run", RedriveActions::stream)
         .get("groups/configs", GroupConfigViews::show)
         .action("groups/choose", GroupConfigViews::askName, GroupConfigViews::open)
         .action("groups/configure", GroupConfigViews::askChange, GroupConfigViews::change)

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
  * thread; samples are taken as in {@link LagMeters}.
  */
 final class QueueSummaries extends Collector {
-  /** A summary, its entries in {@link LagSeries}, and its seven samples during a scrape. */
-  static final int QUEUE_BYTES = 720;
+  /** A summary, its entries in {@link LagSeries}, and its nine samples during a scrape. */
+  static final int QUEUE_BYTES = 860;
 
   // Guarded by this.
   private final LagSeries<String, Summary> byGroup;
@@ -26,6 +26,8 @@ final class QueueSummaries extends Collector {
     double unattendedSeconds;
     double pausedSeconds;
     double failureAgeSeconds;
+    boolean isStopped;
+    long forgotten;
   }
 
   QueueSummaries(long limitBytes, long marginMs) {
@@ -46,6 +48,8 @@ final class QueueSummaries extends Collector {
     summary.unattendedSeconds = lag.unattendedMs() / MILLISECONDS_PER_SECOND;
     summary.pausedSeconds = secondsSince(queue.pausedAtMs(), nowMs);
     summary.failureAgeSeconds = secondsSince(queue.lastFailureMs(), nowMs);
+    summary.isStopped = queue.stopped().isPresent();
+    summary.forgotten = queue.forgotten();
     return true;
   }
 
@@ -75,6 +79,9 @@ final class QueueSummaries extends Collector {
             "failure_age_seconds",
             "Time since the newest failed job; absent without one.",
             "group");
+    var stopped = gauge("stopped", "1 while a limit keeps new jobs from workers, or 0.", "group");
+    var forgotten =
+        gauge("forgotten_jobs", "Failed jobs that were forgotten for lack of space.", "group");
     byGroup.forEach((group, summary) -> {
       add(jobs, (double) summary.counts.waiting(), group, "waiting");
       add(jobs, (double) summary.counts.running(), group, "running");
@@ -83,8 +90,10 @@ final class QueueSummaries extends Collector {
       add(unattended, summary.unattendedSeconds, group);
       add(paused, summary.pausedSeconds, group);
       add(failure, summary.failureAgeSeconds, group);
+      add(stopped, summary.isStopped ? 1 : 0, group);
+      add(forgotten, (double) summary.forgotten, group);
     });
-    return Stream.<MetricFamilySamples>of(jobs, unattended, paused, failure)
+    return Stream.<MetricFamilySamples>of(jobs, unattended, paused, failure, stopped, forgotten)
         .filter(family -> !family.samples.isEmpty())
         .toList();
   }

@@ -12,6 +12,8 @@ import io.minikafka.admin.v1.LogServiceAppendRequest;
 import io.minikafka.admin.v1.LogServiceGrpc;
 import io.minikafka.admin.v1.TopicServiceDeleteRecordsRequest;
 import io.minikafka.admin.v1.TopicServiceGrpc;
+import io.minikafka.it.jobs.BatchWorker;
+import io.minikafka.suite.Slow;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -196,6 +198,22 @@ class QueuePageIT extends SecuredConsole {
 
   private static Browser open(String queue) {
     return browser.open("/ui/groups/lag?group=" + queue);
+  }
+
+  @Test
+  @Slow
+  void longRedriveWaitsForTheWorkersAndSendsAllJobsBack() throws Exception {
+    createQueue("hooks", 500);
+    for (int from = 500; from < 12_000; from += 500) {
+      addJobs("hooks", from, from + 500);
+    }
+    BatchWorker.Http broker = (path, body) -> post(path, body).body();
+    BatchWorker.run(broker, "hooks", 12_000, offset -> offset % 2 == 0 ? "reject" : "accept");
+
+    open("hooks").press("Send all failed back").seesIn("dialog", "Send 6,000 failed jobs back");
+    browser.press("Send back").seesIn("dialog", "Waiting for the workers to catch up.");
+    BatchWorker.run(broker, "hooks", 6_000, _ -> "accept");
+    browser.seesIn("dialog .good", "Sent 6,000 jobs back.");
   }
 
   private static void seesOnAPhone(String name, String selector, String... texts) throws Exception {

@@ -47,6 +47,7 @@ public final class DeadLetterQueues {
   private final GroupState.Source states;
   private final FailedArchiveReader archive;
   private final DeadLetterWriter writer;
+  private final LetterSearch letterSearch = new LetterSearch();
   private final DroppedRecords dropped = new DroppedRecords();
 
   /**
@@ -85,13 +86,24 @@ public final class DeadLetterQueues {
     this.locator = new Locator(destinations.topics());
     this.executor = executor;
     this.wallClock = wallClock;
-    this.states = new GroupState.Source(coordinator, locator, executor);
     this.archive = new FailedArchiveReader(locator);
+    this.states = new GroupState.Source(coordinator, locator, archive, executor);
     this.writer = new DeadLetterWriter(states, destinations, wallClock);
   }
 
   public FailedJobs failedJobs() {
-    return new FailedJobs(states, writer);
+    return new FailedJobs(states, letterSearch);
+  }
+
+  /**
+   * Needs READ on the dead-letter topic, as a redrive does. The caller checks the rights on the
+   * group and its other topics, and audits.
+   *
+   * @param preview the scope that a validation has returned; empty for all failed jobs
+   */
+  public CompletableFuture<Result<Dismissal.Done>> dismiss(
+      Access access, String group, Optional<Dismissal.Scope> preview, boolean validateOnly) {
+    return new Dismissal(states, writer, access, group, preview, validateOnly).run(List.of());
   }
 
   /** Starts writing dead letters. Call it before the first share fetch. */
@@ -106,7 +118,7 @@ public final class DeadLetterQueues {
     PeriodicTask polling = PeriodicTask.async(timers, POLL_MS, writer::poll);
     PeriodicTask upkeep =
         PeriodicTask.async(
-            timers, POLL_MS, new FailureUpkeep(states, writer, writer.indexer)::poll);
+            timers, POLL_MS, new FailureUpkeep(states, writer, writer.indexer, letterSearch)::poll);
     stopping.whenStopping(() -> {
       upkeep.stop();
       polling.stop();

@@ -5,12 +5,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.minikafka.PartitionId;
 import io.minikafka.TopicIds;
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.broker.deadletter.FailedPortion.Part;
 import io.minikafka.broker.queue.JobErrors.Position;
 import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.record.FailedRange;
-import io.minikafka.group.share.FailureRequest;
+import io.minikafka.group.record.GroupRecord.FailedPage;
 import io.minikafka.group.share.PartitionFailures;
 import io.minikafka.group.share.PartitionFailures.Archived;
 import io.minikafka.group.share.QueuedJobStatus;
@@ -37,18 +36,28 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Lists, finds and dismisses the failed jobs of a share group, with or without dead letters. The
- * caller checks the rights on the group, and audits. Any thread; never blocks.
+ * Lists and finds the failed jobs of a share group. A failed job is in one of three places:
+ *
+ * <ul>
+ *   <li>Without a dead-letter topic, the group stores the job's position.
+ *   <li>With one, the group stores the position of the job's letter, and the letter names the job.
+ *   <li>Until that letter is written, the job is among the group's unfinished jobs.
+ * </ul>
+ *
+ * <p>The group keeps recent positions in memory, and older ones in archived pages. A request reads
+ * only the pages that can have its jobs. The caller checks the rights on the group, and audits. Any
+ * thread; never blocks.
  */
 public final class FailedJobs {
-  private static final int RANGES_PER_DISMISSAL = 500;
-
-  /** The time of a failure that awaits its dead letter. It is not stored, but must be recent. */
+  /** A job that awaits its letter has no stored time of failure. This one lists it first. */
   private static final long AWAITING_MS = Long.MAX_VALUE;
 
   /**
-   * @param status its position is that of the original record, whose topic may be gone
-   * @param redrive sends back only this job; empty while its dead letter is not written yet
+   * A failed job.
+   *
+   * @param status has the position of the job's own record, even if that record is deleted
+   * @param redrive the range with which a redrive sends back only this job. It is empty while the
+   *     job awaits its letter.
    */
   public record Job(String topic, QueuedJobStatus status, Optional<LetterRange> redrive) {
     Position position() {
@@ -57,16 +66,13 @@ public final class FailedJobs {
   }
 
   /**
-   * @param next the cursor of the next page; empty on the last. A page can be short nevertheless.
+   * A part of the list. It can have fewer jobs than were requested, although more follow.
+   *
+   * @param next the cursor of the next page; empty on the last
    */
   public record Page(List<Job> jobs, String next) {}
 
-  /**
-   * @param newestMs when the newest of these jobs failed
-   */
-  public record Dismissed(long jobs, long newestMs) {}
-
-  /** A place in the list, by the stored position of a job or its letter. */
+  /** The sort key of a {@link Row}: the time of its failure, and then its stored position. */
   private record Cursor(long atMs, UUID topic, int partition, long offset) {
     static final Comparator<Cursor> NEWEST_FIRST =
         Comparator.comparingLong(Cursor::atMs)
@@ -91,18 +97,23 @@ public final class FailedJobs {
       }
     }
 
+    boolean isBefore(Cursor other) {
+      return NEWEST_FIRST.compare(this, other) < 0;
+    }
+
     String text() {
       return atMs + "_" + topic + "_" + partition + "_" + offset;
     }
   }
 
-  /** One failed offset. */
+  /** One stored position, which is that of a job or of its letter, and the range that has it. */
   private record Row(FailedPartition in, FailedRange range, long offset) {
     Cursor cursor() {
       PartitionId id = in.failures().partition();
       return new Cursor(range.atMs(), id.topicId(), id.partition(), offset);
     }
 
+    /** The job whose own record is at the given position. */
     Job job(String topic, PartitionId partition, long original) {
       boolean awaits = range.atMs() == AWAITING_MS;
       return new Job(
@@ -119,19 +130,46 @@ public final class FailedJobs {
           awaits ? Optional.empty() : Optional.of(in.range(offset, offset + 1)));
     }
 
+    /** The job of a row that is not a letter. */
     Job job() {
       return job(in.topic(), in.failures().partition(), offset);
     }
   }
 
-  private final GroupState.Source states;
-  private final FailedArchiveReader archive;
-  private final DeadLetterWriter writer;
+  /** An archived page, and the partition whose positions it has. */
+  private record Stored(FailedPartition in, Archived page) {
+    /** No row of the page is listed before this cursor. */
+    Cursor first() {
+      return cursor(page.summary().newestMs(), page.summary().end() - 1);
+    }
 
-  FailedJobs(GroupState.Source states, DeadLetterWriter writer) {
+    /** No row of the page is listed after this cursor. */
+    Cursor last() {
+      return cursor(page.summary().oldestMs(), page.summary().first());
+    }
+
+    boolean mayHave(Position job) {
+      return job.partition().equals(in.failures().partition())
+          && page.summary().overlaps(job.offset(), job.offset() + 1);
+    }
+
+    private Cursor cursor(long atMs, long offset) {
+      PartitionId id = in.failures().partition();
+      return new Cursor(atMs, id.topicId(), id.partition(), offset);
+    }
+  }
+
+  private final GroupState.Source states;
+  private final LetterSearch letters;
+
+  FailedJobs(GroupState.Source states, LetterSearch letters) {
     this.states = states;
-    this.archive = new FailedArchiveReader(states.locator());
-    this.writer = writer;
+    this.letters = letters;
+  }
+
+  /** The number of archived pages, other records and letters that all requests have searched. */
+  long reads() {
+    return states.archive().recordsRead() + letters.lettersRead();
   }
 
   /**
@@ -152,7 +190,7 @@ public final class FailedJobs {
 
   private Result<Page> page(
       Access access, String group, GroupState state, Optional<Cursor> from, int limit) {
-    // It has one row too many, with which the next page begins.
+    // This keeps the first rows from the cursor on, and one more, which begins the next page.
     NavigableMap<Cursor, Row> rows = new TreeMap<>(Cursor.NEWEST_FIRST);
     BiConsumer<FailedPartition, FailedRange> collect =
         (in, range) -> {
@@ -168,8 +206,10 @@ public final class FailedJobs {
         withAwaiting(state).stream()
             .filter(one -> one.failures().areLetters() || mayRead(access, one.topic()))
             .toList();
-    Predicate<Archived> mayBeOnPage =
-        page -> rows.size() <= limit || page.summary().newestMs() >= rows.lastKey().atMs;
+    Predicate<Stored> mayBeOnPage =
+        stored ->
+            from.filter(cursor -> stored.last().isBefore(cursor)).isEmpty()
+                && (rows.size() <= limit || stored.first().isBefore(rows.lastKey()));
     return visit(readable, mayBeOnPage, collect)
         .map(_ -> {
           String next = rows.size() > limit ? rows.pollLastEntry().getKey().text() : "";
@@ -178,7 +218,10 @@ public final class FailedJobs {
         });
   }
 
-  /** The range's highest offset that does not come before the cursor; below the range if none. */
+  /**
+   * Returns the range's highest offset that is listed at or after the cursor. If earlier pages have
+   * listed the whole range, the result is below the range.
+   */
   private static long highestFrom(Optional<Cursor> from, FailedPartition in, FailedRange range) {
     long last = range.end() - 1;
     if (from.isEmpty()) {
@@ -193,6 +236,7 @@ public final class FailedJobs {
     return access.quiet().allows(Operation.READ, ResourceType.TOPIC, topic);
   }
 
+  /** The stored failures, and the jobs that await their letters in the same form. */
   private List<FailedPartition> withAwaiting(GroupState state) {
     List<FailedPartition> all = new ArrayList<>(state.failed());
     state
@@ -214,22 +258,36 @@ public final class FailedJobs {
     return all;
   }
 
-  /** Visits the ranges in memory, and then those of the archived pages that are still needed. */
+  /**
+   * Visits the ranges in memory, and then those of the archived pages, from the newest page on. It
+   * tests each page just before it would read it, so the visitor can make later pages needless.
+   */
   private Result<Boolean> visit(
       List<FailedPartition> failed,
-      Predicate<Archived> isNeeded,
+      Predicate<Stored> isNeeded,
       BiConsumer<FailedPartition, FailedRange> visitor) {
-    failed.forEach(one -> one.failures().ranges().forEach(range -> visitor.accept(one, range)));
-    Map<Archived, FailedPartition> pages = new HashMap<>();
-    failed.forEach(one ->
-        one.failures().archived().stream().filter(isNeeded).forEach(page -> pages.put(page, one)));
-    return archive.forEach(
-        pages.keySet(),
-        (archived, page) ->
-            archived.rangesOf(page).forEach(range -> visitor.accept(pages.get(archived), range)));
+    List<Stored> archived = new ArrayList<>();
+    for (FailedPartition in : failed) {
+      in.failures().ranges().forEach(range -> visitor.accept(in, range));
+      in.failures().archived().forEach(page -> archived.add(new Stored(in, page)));
+    }
+    archived.sort(Comparator.comparing(Stored::first, Cursor.NEWEST_FIRST));
+    for (Stored stored : archived) {
+      if (stored.page.isQueuedAgain() || !isNeeded.test(stored)) {
+        continue;
+      }
+      switch (states.archive().read(stored.page)) {
+        case Result.Done<FailedPage>(FailedPage page) ->
+            stored.page.rangesOf(page).forEach(range -> visitor.accept(stored.in, range));
+        case Result.Refused<FailedPage>(Refusal why) -> {
+          return Result.refused(why);
+        }
+      }
+    }
+    return Result.done(true);
   }
 
-  /** Keeps the order, and leaves out the letters that cannot be read. */
+  /** Returns the jobs in the order of their rows. A row whose letter cannot be read is left out. */
   private List<Job> jobsOf(String group, Collection<Row> rows) {
     Map<Row, Job> ofLetters = new HashMap<>();
     rows.stream()
@@ -258,7 +316,10 @@ public final class FailedJobs {
         .toList();
   }
 
-  /** A topic that was created again under the same name has other records, and another ID. */
+  /**
+   * The job that a letter names. Its position has the current ID of that topic, unless the topic
+   * was deleted and created again: the job must not be taken for the new record at its offset.
+   */
   private Job job(Row row, Origin origin, Optional<RecordId> record) {
     UUID topic = record.map(RecordId::topic).orElse(new UUID(0, 0));
     if (states.locator().topic(origin.topic()) instanceof Result.Done<Topic>(Topic now)
@@ -269,8 +330,7 @@ public final class FailedJobs {
   }
 
   /**
-   * Returns the failed jobs among these positions. The caller checks the rights on their topics. It
-   * reads all the group's dead letters.
+   * Returns the failed jobs among these positions. The caller checks the rights on their topics.
    */
   public CompletableFuture<Result<Map<Position, Job>>> find(String group, Set<Position> wanted) {
     return states.with(group, state -> completedFuture(find(group, state, wanted)));
@@ -290,95 +350,27 @@ public final class FailedJobs {
         };
     state.failed().stream()
         .filter(one -> one.failures().areLetters() && !wanted.isEmpty())
-        .forEach(letters -> findLetters(group, state, letters, wanted, found));
+        .forEach(in ->
+            letters.search(
+                group,
+                state,
+                in,
+                wanted,
+                letter -> {
+                  Job job = job(in, letter);
+                  if (wanted.contains(job.position())) {
+                    found.put(job.position(), job);
+                  }
+                }));
     return visit(
             withAwaiting(state).stream().filter(one -> !one.failures().areLetters()).toList(),
-            page ->
-                wanted.stream()
-                    .anyMatch(at -> page.summary().overlaps(at.offset(), at.offset() + 1)),
+            stored -> wanted.stream().anyMatch(stored::mayHave),
             collect)
         .map(_ -> found);
   }
 
-  private void findLetters(
-      String group,
-      GroupState state,
-      FailedPartition in,
-      Set<Position> wanted,
-      Map<Position, Job> found) {
-    List<LetterRange> left = in.select(List.of());
-    while (!left.isEmpty()
-        && LetterPage.read(group, in.target().topic(), left, state.redriven(), PageUse.INDEX)
-            instanceof Result.Done<LetterPage>(LetterPage page)) {
-      for (Letter letter : page.letters()) {
-        Job job =
-            job(
-                new Row(in, letter.range(letter.timestamp()), letter.offset()),
-                letter.origin(),
-                letter.recordId());
-        if (wanted.contains(job.position())) {
-          found.put(job.position(), job);
-        }
-      }
-      left = page.remaining();
-    }
-  }
-
-  /**
-   * Dismisses failed jobs, which then can be neither listed nor sent back. Their records and
-   * letters stay. Jobs that await their dead letters are not included. It needs READ on the
-   * dead-letter topic, as a redrive does; the caller checks the group's other topics.
-   *
-   * @param upToMs the {@code newestMs} of a validation, which spares later failures; otherwise
-   *     {@link Long#MAX_VALUE}
-   */
-  public CompletableFuture<Result<Dismissed>> dismiss(
-      Access access, String group, long upToMs, boolean validateOnly) {
-    return dismiss(access, group, upToMs, validateOnly, List.of(), new Dismissed(0, 0));
-  }
-
-  private CompletableFuture<Result<Dismissed>> dismiss(
-      Access access,
-      String group,
-      long upToMs,
-      boolean validateOnly,
-      List<LetterRange> wanted,
-      Dismissed before) {
-    return writer
-        .exclusively(() ->
-            states.with(
-                group,
-                state ->
-                    state
-                        .checkRead(access)
-                        .flatMap(_ -> FailedPortion.read(archive, state.failed(), wanted))
-                        .compose(portion -> dismiss(group, portion, upToMs, validateOnly, before))))
-        .thenCompose(result ->
-            result.compose(step ->
-                step.remaining.isEmpty()
-                    ? completedFuture(Result.done(step.total))
-                    : dismiss(access, group, upToMs, validateOnly, step.remaining, step.total)));
-  }
-
-  private record Progress(Dismissed total, List<LetterRange> remaining) {}
-
-  private CompletableFuture<Result<Progress>> dismiss(
-      String group, FailedPortion portion, long upToMs, boolean validateOnly, Dismissed before) {
-    List<Part> parts =
-        portion.parts().stream().filter(one -> one.range().atMs() <= upToMs).toList();
-    List<FailedRange> ranges = parts.stream().map(Part::range).toList();
-    var total =
-        new Dismissed(
-            before.jobs + FailedRange.count(ranges),
-            Math.max(before.newestMs, FailedRange.newestMs(ranges)));
-    return portion
-        .remove(
-            states.coordinator(),
-            group,
-            validateOnly ? List.of() : parts,
-            RANGES_PER_DISMISSAL,
-            FailureRequest.Dismiss::new,
-            new ArrayList<>())
-        .thenApply(result -> result.map(_ -> new Progress(total, portion.remaining())));
+  private Job job(FailedPartition in, Letter letter) {
+    var row = new Row(in, letter.range(letter.timestamp()), letter.offset());
+    return job(row, letter.origin(), letter.recordId());
   }
 }

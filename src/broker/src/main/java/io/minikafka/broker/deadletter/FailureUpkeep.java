@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
@@ -25,15 +26,19 @@ import java.util.stream.Collectors;
  * Keeps the groups' failed counts exact, and their archives small. Its steps run between the
  * writer's passes, and the next poll repeats one that was refused.
  */
-record FailureUpkeep(GroupState.Source states, DeadLetterWriter writer, LetterIndexer indexer) {
+record FailureUpkeep(
+    GroupState.Source states, DeadLetterWriter writer, LetterIndexer indexer, LetterSearch search) {
   /** One call at a time. */
   CompletableFuture<?> poll() {
     return states
         .coordinator()
         .query(ShareProtocol::upkeep)
         .thenCompose(groups -> {
-          indexer.retain(
-              groups.stream().map(ShareProtocol.Upkeep::group).collect(Collectors.toSet()));
+          Set<String> names =
+              groups.stream().map(ShareProtocol.Upkeep::group).collect(Collectors.toSet());
+          indexer.retain(names);
+          search.retain(names);
+          states.archive().retain(names);
           CompletableFuture<?> steps = completedFuture(null);
           for (ShareProtocol.Upkeep one : groups) {
             if (states.locator().topic(one.deadLetterTopic())
@@ -77,7 +82,7 @@ record FailureUpkeep(GroupState.Source states, DeadLetterWriter writer, LetterIn
                 : completedFuture(null));
   }
 
-  /** Writes at most one page for each partition. */
+  /** Makes at most one request for each partition. */
   private CompletableFuture<Result<GroupResult>> merge(String group, GroupState state) {
     List<List<Archived>> merges = new ArrayList<>();
     int ranges = 0;
@@ -88,7 +93,8 @@ record FailureUpkeep(GroupState.Source states, DeadLetterWriter writer, LetterIn
         ranges += pages.stream().mapToInt(page -> page.summary().ranges()).sum();
       }
     }
-    return new FailedArchiveReader(states.locator())
+    return states
+        .archive()
         .read(merges.stream().flatMap(List::stream).toList())
         .compose(read -> send(group, merges.stream().map(pages -> request(pages, read)).toList()));
   }
@@ -101,9 +107,7 @@ record FailureUpkeep(GroupState.Source states, DeadLetterWriter writer, LetterIn
     int ranges = 0;
     for (Archived page :
         all.stream()
-            .filter(page -> !page.isResetPending())
-            .filter(page ->
-                page.isOutdated() || page.summary().ranges() <= FailedArchive.PAGE_RANGES / 2)
+            .filter(page -> page.isOutdated() || isSmall(page))
             .sorted(Comparator.comparing(page -> !page.isOutdated()))
             .toList()) {
       ranges += page.summary().ranges();
@@ -114,13 +118,16 @@ record FailureUpkeep(GroupState.Source states, DeadLetterWriter writer, LetterIn
     return chosen.size() == 1 && !chosen.getFirst().isOutdated() ? List.of() : chosen;
   }
 
+  /** A page that is queued again stays apart, or the next merge would split it off again. */
+  private static boolean isSmall(Archived page) {
+    return page.summary().ranges() <= FailedArchive.PAGE_RANGES / 2 && !page.isQueuedAgain();
+  }
+
   private static FailureRequest request(List<Archived> pages, Map<Archived, FailedPage> read) {
     return new FailureRequest.Merge(
         pages.getFirst().summary().key().partition(),
         pages.stream().map(page -> Objects.requireNonNull(read.get(page))).toList(),
-        pages.stream()
-            .flatMap(page -> page.rangesOf(Objects.requireNonNull(read.get(page))).stream())
-            .toList());
+        pages.getFirst().from());
   }
 
   /** The requests share an fsync. The result is that of the last. */

@@ -29,14 +29,17 @@ import java.util.function.Function;
  * A snapshot of what a share group stores about its failures.
  *
  * @param commits empty for a group that has not started
+ * @param requeues see {@link io.minikafka.group.share.Purge.Scope}
  */
 record GroupState(
     GroupConfig config,
     Map<PartitionId, CommittedOffset> commits,
     Map<PartitionId, CommittedOffset> redriven,
-    List<FailedPartition> failed) {
+    List<FailedPartition> failed,
+    long requeues) {
   /** Takes snapshots, and continues on an executor that may block. */
-  record Source(Coordinator coordinator, Locator locator, Executor executor) {
+  record Source(
+      Coordinator coordinator, Locator locator, FailedArchiveReader archive, Executor executor) {
     <T> CompletableFuture<Result<T>> with(
         String group, Function<GroupState, CompletableFuture<Result<T>>> then) {
       return coordinator
@@ -66,7 +69,8 @@ record GroupState(
               config,
               positions.map(GroupPositions::commits).orElse(Map.of()),
               ShareProtocol.redriven(groups, group),
-              failed));
+              failed,
+              ShareProtocol.requeues(groups, group)));
     }
   }
 

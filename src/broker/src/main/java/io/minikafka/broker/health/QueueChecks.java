@@ -14,13 +14,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Finds the queues that have new failures, jobs without a worker, or a long pause. */
+/**
+ * Finds the queues that have new failures, jobs without a worker, a long pause, or are at a limit.
+ */
 final class QueueChecks {
   /** Long enough for a check that runs once a week. */
   private static final Duration NEW_FAILURE = Duration.ofDays(7);
 
   /** As in the alert in deploy/k8s. */
   private static final Duration LONG_PAUSE = Duration.ofHours(1);
+
+  private static final String LIMITS = "reference/limits.md#queues";
 
   private QueueChecks() {}
 
@@ -56,6 +60,14 @@ final class QueueChecks {
               "Queue %s has been paused for %s.".formatted(name, Amounts.duration(paused)),
               "Run 'minikafka group resume GROUP'."));
     }
+    queue
+        .stopped()
+        .ifPresent(stop ->
+            found.add(
+                risky(
+                    LIMITS,
+                    "Queue %s delivers no new jobs, because %s.".formatted(name, stop.reason()),
+                    stop.fix())));
     long failed = queue.total().failed();
     Duration age = Duration.ofMillis(Math.max(0, nowMs - queue.lastFailureMs().orElse(nowMs)));
     if (failed > 0 && age.compareTo(NEW_FAILURE) < 0) {
@@ -65,6 +77,14 @@ final class QueueChecks {
               "Queue %s has %s; the newest failed %s ago."
                   .formatted(name, Counted.grouped(failed, "failed job"), Amounts.duration(age)),
               "See why with 'minikafka group jobs GROUP --state failed'. Then run 'group redrive', or 'group purge --failed'."));
+      if (queue.forgotten() > 0) {
+        found.add(
+            risky(
+                LIMITS,
+                "Queue %s had too many failures to keep, and forgot %s."
+                    .formatted(name, Counted.grouped(queue.forgotten(), "further failed job")),
+                "Only a reset runs those again. To keep more, run 'minikafka upgrade finalize' if an upgrade is pending, or increase the heap."));
+      }
     }
     return List.copyOf(found);
   }

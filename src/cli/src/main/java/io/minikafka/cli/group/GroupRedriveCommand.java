@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
     description = "Send failed records back to their share group.",
     footer = {
       "",
-      "Only this group receives the original records again, with all their attempts. Each is sent back once, so the command is safe to repeat. Exits with 1 if one cannot be sent back.",
+      "Only this group receives the original records again, with all their attempts. Each is sent back once, so the command is safe to repeat. A large redrive waits for the workers. Exits with 1 if one cannot be sent back, or after 60 s without progress.",
       "",
       "Examples:",
       "  minikafka group redrive workers --dry-run",
@@ -51,49 +51,40 @@ final class GroupRedriveCommand extends ChangeCommand {
 
   @Mixin ConsentOption consent;
 
-  /**
-   * @param scope the ranges that a validation has counted
-   */
-  private record Counts(long redriven, long appended, long missing, List<DeadLetterRange> scope) {
-    long sent() {
-      return redriven + appended;
-    }
-  }
-
   @Override
   public Integer call() throws IOException {
     List<DeadLetterRange> ranges = letters.stream().map(this::range).distinct().toList();
     boolean previews = dryRun || !consent.yes;
-    Counts counts = redrive(ranges, previews);
-    if (previews && !dryRun && counts.sent() > 0) {
-      if (!consent.isGiven(spec, "send " + inWords(counts))) {
+    RedriveRun run = redrive(ranges, previews);
+    if (previews && !dryRun && run.sent() > 0) {
+      if (!consent.isGiven(spec, "send " + inWords(run))) {
         return 1;
       }
       // Letters that arrived during the prompt were not counted, so they stay.
-      counts = redrive(ranges.isEmpty() ? counts.scope : ranges, false);
+      run = redrive(ranges.isEmpty() ? run.scope() : ranges, false);
     }
     printResult(
         new JsonObject()
             .put("group", group)
             .put("dryRun", dryRun)
-            .put("redrivenCount", counts.redriven)
-            .put("appendedCount", counts.appended)
-            .put("missingCount", counts.missing),
-        (dryRun ? "would send " : "sent ") + inWords(counts));
-    if (counts.missing > 0) {
+            .put("redrivenCount", run.redriven())
+            .put("appendedCount", run.appended())
+            .put("missingCount", run.missing()),
+        (dryRun ? "would send " : "sent ") + inWords(run));
+    if (run.missing() > 0) {
       throw new IOException(
           "cannot send back %s: the original is gone, or the group has no offset in its partition; %s"
               .formatted(
-                  Counted.grouped(counts.missing, "dead letter"),
+                  Counted.grouped(run.missing(), "dead letter"),
                   appendMissing
                       ? "appending needs a copy, a topic without compaction and, with ACLs, a letter that this broker has signed"
                       : "--append-missing appends copies, which every group receives"));
     }
-    if (counts.sent() < ranges.size()) {
+    if (run.sent() < ranges.size()) {
       throw new IOException(
           "%d of the given letters are not this group's, or were sent back before%s"
               .formatted(
-                  ranges.size() - counts.sent(),
+                  ranges.size() - run.sent(),
                   ranges.stream().allMatch(range -> range.getTopic().isEmpty())
                       ? ""
                       : "; if 'group jobs' shows a letter for the job, pass that instead"));
@@ -115,39 +106,61 @@ final class GroupRedriveCommand extends ChangeCommand {
         .build();
   }
 
-  private Counts redrive(List<DeadLetterRange> ranges, boolean validateOnly) throws IOException {
-    var request =
-        GroupServiceRedriveDeadLettersRequest.newBuilder()
-            .setGroup(group)
-            .addAllRanges(ranges)
-            .setAppendMissing(appendMissing)
-            .setValidateOnly(validateOnly);
-    var counts = new Counts(0, 0, 0, List.of());
+  private RedriveRun redrive(List<DeadLetterRange> ranges, boolean validateOnly)
+      throws IOException {
+    var run =
+        new RedriveRun(
+            GroupServiceRedriveDeadLettersRequest.newBuilder()
+                .setGroup(group)
+                .addAllRanges(ranges)
+                .setAppendMissing(appendMissing)
+                .setValidateOnly(validateOnly)
+                .build());
     try (var _ = admin.keepConnections()) {
-      do {
-        var page = admin.groups(stub -> stub.redriveDeadLetters(request.build()));
-        counts =
-            new Counts(
-                counts.redriven + page.getRedrivenCount(),
-                counts.appended + page.getAppendedCount(),
-                counts.missing + page.getMissingCount(),
-                counts.scope.isEmpty() ? page.getScopeList() : counts.scope);
-        request.clearRanges().addAllRanges(page.getRemainingList());
-      } while (request.getRangesCount() > 0);
+      finish(run);
     } catch (IOException e) {
-      if (!validateOnly && counts.sent() > 0) {
-        err().println("sent at least " + inWords(counts));
+      if (validateOnly) {
+        throw e;
+      }
+      if (run.isStalled()) {
+        throw stalled(run, e);
+      }
+      if (run.sent() > 0) {
+        err().println("sent at least " + inWords(run));
       }
       throw e;
     }
-    return counts;
+    return run;
   }
 
-  private String inWords(Counts counts) {
+  private void finish(RedriveRun run) throws IOException {
+    boolean hasWaited = false;
+    while (admin.groups(stub -> run.step(stub::redriveDeadLetters))) {
+      if (run.isWaiting() && !hasWaited) {
+        hasWaited = true;
+        err().println("waiting for the workers of group " + Printable.of(group));
+      }
+    }
+  }
+
+  private IOException stalled(RedriveRun run, IOException refusal) throws IOException {
+    err().println("sent " + inWords(run));
+    RedriveRun rest = run.countOfRest();
+    finish(rest);
+    return new IOException(
+        "no progress for %d s, with %s left: %s"
+            .formatted(
+                RedriveRun.PATIENCE.toSeconds(),
+                Counted.grouped(rest.sent() + rest.missing(), "dead letter"),
+                refusal.getMessage()),
+        refusal);
+  }
+
+  private String inWords(RedriveRun run) {
     return "%s back to group %s%s"
         .formatted(
-            Counted.grouped(counts.sent(), "dead letter"),
+            Counted.grouped(run.sent(), "dead letter"),
             Printable.of(group),
-            counts.appended == 0 ? "" : " (%d appended for all groups)".formatted(counts.appended));
+            run.appended() == 0 ? "" : " (%d appended for all groups)".formatted(run.appended()));
   }
 }

@@ -1,6 +1,7 @@
 package io.minikafka.cli.group;
 
 import com.google.protobuf.Timestamp;
+import io.minikafka.Counted;
 import io.minikafka.admin.v1.DeadLetterRange;
 import io.minikafka.admin.v1.FoundRecord;
 import io.minikafka.admin.v1.QueueCounts;
@@ -16,6 +17,7 @@ import io.minikafka.cli.output.Table;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -35,6 +37,22 @@ public final class QueueOutput {
     if (queue.hasPausedAt()) {
       out.println("paused since " + Formats.time(queue.getPausedAt()));
     }
+    problems(queue).forEach(out::println);
+  }
+
+  /** Whole sentences about a limit that has stopped the delivery, or has cost failed jobs. */
+  public static List<String> problems(QueueStatus queue) {
+    List<String> problems = new ArrayList<>();
+    if (!queue.getStoppedReason().isEmpty()) {
+      problems.add(
+          "The queue delivers no new jobs, because %s.".formatted(queue.getStoppedReason()));
+    }
+    if (queue.getForgottenJobs() > 0) {
+      problems.add(
+          "The queue had too many failures to keep, and forgot %s."
+              .formatted(Counted.grouped(queue.getForgottenJobs(), "further failed job")));
+    }
+    return problems;
   }
 
   static String inWords(QueueCounts counts) {

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.minikafka.admin.v1.QueueJob;
 import io.minikafka.admin.v1.QueueJobError;
 import io.minikafka.admin.v1.QueueJobFailure;
+import io.minikafka.admin.v1.QueueStatus;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -34,5 +37,16 @@ class QueueOutputTest {
       job.setLastError(QueueJobError.newBuilder().setText("timeout").setAttempt(attemptOfText));
     }
     assertEquals(expected, QueueOutput.error(job.build()));
+  }
+
+  @Test
+  void problemsNameAStopAndForgottenFailures() {
+    assertEquals(List.of(), QueueOutput.problems(QueueStatus.getDefaultInstance()));
+    var queue = QueueStatus.newBuilder().setStoppedReason("it is full").setForgottenJobs(2_000);
+    assertEquals(
+        List.of(
+            "The queue delivers no new jobs, because it is full.",
+            "The queue had too many failures to keep, and forgot 2,000 further failed jobs."),
+        QueueOutput.problems(queue.build()));
   }
 }

@@ -6,6 +6,7 @@ import io.minikafka.group.FailedRecords;
 import io.minikafka.group.PagedCommit;
 import io.minikafka.group.PagedCommit.Rewrite;
 import io.minikafka.group.PagedCommit.Window;
+import io.minikafka.group.Reruns;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.record.DeliveredRange.Claim;
@@ -158,6 +159,7 @@ final class DeliveryStore {
       List<DeliveredRange> ranges,
       List<LockedRange> locks,
       Rewrite rewrite) {
+    markReruns(id, copy);
     rewrite.records().forEach(context::write);
     copy.acquired().forEach(range -> group.rate.take(range.length()));
     saveFailures(id, copy);
@@ -184,6 +186,18 @@ final class DeliveryStore {
       count += range.awaitsDeadLetter() ? range.length() : 0;
     }
     return count;
+  }
+
+  /**
+   * A failed job lies below the new jobs, unless a reset has queued it again. So only new jobs can
+   * be reruns. Call this before the copy is written.
+   */
+  private void markReruns(PartitionId id, SharePartition copy) {
+    if (!copy.acquired().isEmpty() && !group.offsets.failed.archive.isEmpty()) {
+      long newJobs = group.offsets.pages(id).deliveredEnd();
+      long first = Math.max(newJobs, copy.acquired().getFirst().first());
+      new Reruns(group.offsets).add(context, id, first, copy.acquired().getLast().end());
+    }
   }
 
   private void saveFailures(PartitionId id, SharePartition copy) {

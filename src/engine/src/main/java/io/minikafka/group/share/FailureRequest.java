@@ -37,8 +37,11 @@ public sealed interface FailureRequest extends GroupRequest {
   record Dismiss(Map<PartitionId, List<OffsetRange>> offsets, List<FailedPage> archived)
       implements FailureRequest {}
 
-  /** Replaces archived pages with one that has the {@code kept} ranges. */
-  record Merge(PartitionId partition, List<FailedPage> archived, List<FailedRange> kept)
+  /**
+   * Replaces archived pages with one that lacks their reruns and their offsets below {@code from}.
+   * The jobs that a reset has queued again get a second page, so that each page counts exactly.
+   */
+  record Merge(PartitionId partition, List<FailedPage> archived, long from)
       implements FailureRequest {}
 
   @Override

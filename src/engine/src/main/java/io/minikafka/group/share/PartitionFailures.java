@@ -3,11 +3,12 @@ package io.minikafka.group.share;
 import io.minikafka.PartitionId;
 import io.minikafka.group.FailedArchive.Summary;
 import io.minikafka.group.FailedRecords;
+import io.minikafka.group.Reruns;
 import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.record.DeliveredRange;
+import io.minikafka.group.record.DeliveredRange.Failure;
 import io.minikafka.group.record.FailedRange;
 import io.minikafka.group.record.GroupRecord.FailedPage;
-import io.minikafka.group.record.ResetOffset;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -31,25 +32,49 @@ public record PartitionFailures(
     List<Archived> archived,
     long forgotten) {
   /**
-   * An archived page, of which only the offsets from {@code from} to before {@code to} still count.
+   * An archived page, and which of its offsets still count.
    *
-   * @param isResetPending whether the group has yet to finish the offsets that a reset has queued
-   *     again, which begin at {@code to}
+   * @param from the lower offsets are deleted or dismissed
+   * @param to a reset has queued the offsets from here on again
+   * @param reruns these offsets have run again; see {@link Reruns}
    */
-  public record Archived(Summary summary, long from, long to, boolean isResetPending) {
+  public record Archived(Summary summary, long from, long to, List<OffsetRange> reruns) {
     /** An upper bound while the page is outdated. */
     long count() {
-      long span = Math.min(summary.end(), to) - Math.max(summary.first(), from);
-      return Math.clamp(span, 0, summary.count());
+      var span = new FailedRange(summary.first(), summary.end(), Failure.NONE, 0, 0);
+      return Math.min(summary.count(), FailedRange.count(counting(List.of(span))));
     }
 
+    /** Whether a {@link FailureRequest.Merge} would change the page. */
     public boolean isOutdated() {
-      return from > summary.first() || to < summary.end();
+      return from > summary.first()
+          || !reruns.isEmpty()
+          || (!isQueuedAgain() && to < summary.end());
+    }
+
+    public boolean isQueuedAgain() {
+      return to <= summary.first();
     }
 
     public List<FailedRange> rangesOf(FailedPage page) {
-      return FailedRange.within(page.ranges(), from, to);
+      return counting(page.ranges());
     }
+
+    private List<FailedRange> counting(List<FailedRange> ranges) {
+      return OffsetRange.subtract(FailedRange.within(ranges, from, to), reruns, _ -> {});
+    }
+  }
+
+  static List<OffsetRange> reruns(ShareGroup group, Summary page) {
+    return new Reruns(group.offsets)
+        .of(page).stream().map(mark -> new OffsetRange(mark.first(), mark.end())).toList();
+  }
+
+  /** The offset from which the group has yet to run all jobs. No letter is ever queued. */
+  static long queuedFrom(ShareGroup group, PartitionId id) {
+    return group.offsets.head(id).isEmpty()
+        ? Long.MAX_VALUE
+        : group.offsets.pages(id).deliveredEnd();
   }
 
   /** The partitions that the group reads or writes its dead letters to, if they have failures. */
@@ -68,22 +93,17 @@ public record PartitionFailures(
     long start = marks == null ? logStart : Math.max(logStart, marks.offset());
     FailedRecords failed = group.offsets.failed;
     List<FailedRange> ranges = FailedRange.within(failed.ranges(id), start, Long.MAX_VALUE);
-    ResetOffset reset = group.offsets.resets().get(id);
-    List<Archived> archived = new ArrayList<>();
-    for (Summary page : failed.archive.summariesOf(id)) {
-      boolean isReset =
-          reset != null && page.newestMs() < reset.resetAtMs() && reset.offset() < page.end();
-      boolean isPending = isReset && commit.filter(now -> now.offset() < page.end()).isPresent();
-      archived.add(
-          new Archived(
-              page, start, reset != null && isReset ? reset.offset() : Long.MAX_VALUE, isPending));
-    }
+    long to = queuedFrom(group, id);
+    List<Archived> archived =
+        failed.archive.summariesOf(id).stream()
+            .map(page -> new Archived(page, start, to, reruns(group, page)))
+            .toList();
     return Optional.of(
         new PartitionFailures(
             id,
             commit.isEmpty(),
             commit.map(now -> finished(ranges, now)).orElse(ranges),
-            List.copyOf(archived),
+            archived,
             failed.forgotten(id)));
   }
 

@@ -27,10 +27,12 @@ public record Purge(
    * The jobs that a purge may affect.
    *
    * @param ends it leaves the jobs from these offsets on, and all other partitions
-   * @param unfinished the jobs below those ends. Only a redrive or a reset can add to them, and the
-   *     purge is then refused, because it would do more than its preview has shown.
+   * @param requeues the group's number of redrives and resets. Another one, or a restart, makes the
+   *     purge stale, because it could then finish jobs that its preview has not counted.
+   * @param unfinished the jobs below those ends. Their growth also makes the purge stale, such as
+   *     after the group's offsets were deleted.
    */
-  public record Scope(Map<PartitionId, Long> ends, long unfinished) {}
+  public record Scope(Map<PartitionId, Long> ends, long requeues, long unfinished) {}
 
   /**
    * @param jobs the waiting and retrying jobs that were purged, or would be
@@ -38,6 +40,11 @@ public record Purge(
    */
   public record Done(long jobs, boolean isAtMost, long running, Scope scope)
       implements GroupResult.ProtocolResult {}
+
+  public static Refusal stale(String group) {
+    return Refusal.sincePreview(
+        "group %s had a redrive or a reset, or the broker restarted".formatted(group));
+  }
 
   @Override
   public void handle(EventContext context, long ticket, String name) {
@@ -63,10 +70,10 @@ public record Purge(
       counts = counts.plus(view.count(id, end));
     }
     long jobs = counts.waiting() + counts.retrying();
-    var scope = new Scope(ends, jobs + counts.running());
-    if (scope.unfinished > preview.orElse(scope).unfinished) {
-      return new GroupResult.Refused(
-          Refusal.sincePreview("jobs of group %s were queued again".formatted(group.name)));
+    var scope = new Scope(ends, group.requeues, jobs + counts.running());
+    Scope shown = preview.orElse(scope);
+    if (scope.requeues != shown.requeues || scope.unfinished > shown.unfinished) {
+      return new GroupResult.Refused(stale(group.name));
     }
     if (!validateOnly) {
       var delivery = new DeliveryRules(context, group);

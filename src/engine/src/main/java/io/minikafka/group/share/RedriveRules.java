@@ -12,7 +12,6 @@ import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.record.FailedRange;
 import io.minikafka.group.record.GroupRecord.FailedPage;
-import io.minikafka.group.record.GroupRecord.Tombstone;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.BrokerError;
 import java.util.ArrayList;
@@ -135,9 +134,21 @@ final class RedriveRules {
     if (!request.archived().stream().allMatch(failed.archive::isCurrent)) {
       return MOVED;
     }
-    request.archived().forEach(page -> context.delete(page.key()));
-    failed.archive.add(context, request.partition(), request.kept());
+    List<FailedRange> kept = new ArrayList<>();
+    for (FailedPage page : request.archived()) {
+      kept.addAll(
+          FailedRange.within(withoutReruns(page, page.ranges()), request.from(), Long.MAX_VALUE));
+      failed.archive.delete(context, page.key());
+    }
+    long queuedFrom = PartitionFailures.queuedFrom(group, request.partition());
+    failed.archive.add(context, request.partition(), FailedRange.within(kept, 0, queuedFrom));
+    failed.archive.add(
+        context, request.partition(), FailedRange.within(kept, queuedFrom, Long.MAX_VALUE));
     return new GroupResult.Done();
+  }
+
+  private List<FailedRange> withoutReruns(FailedPage page, List<FailedRange> ranges) {
+    return OffsetRange.subtract(ranges, PartitionFailures.reruns(group, Summary.of(page)), _ -> {});
   }
 
   /** False if a page was archived or changed after the broker read the archive. */
@@ -159,9 +170,14 @@ final class RedriveRules {
     List<FailedRange> removed = new ArrayList<>();
     for (FailedPage page : archived) {
       if (page.key().partition().equals(id) && failed.archive.isCurrent(page)) {
-        List<FailedRange> kept = OffsetRange.subtract(page.ranges(), offsets, removed::add);
-        context.write(
-            kept.isEmpty() ? new Tombstone(page.key()) : new FailedPage(page.key(), kept, 0));
+        List<FailedRange> found = new ArrayList<>();
+        List<FailedRange> kept = OffsetRange.subtract(page.ranges(), offsets, found::add);
+        removed.addAll(withoutReruns(page, found));
+        if (kept.isEmpty()) {
+          failed.archive.delete(context, page.key());
+        } else {
+          context.write(new FailedPage(page.key(), kept, 0));
+        }
       }
     }
     offsets.forEach(
@@ -192,7 +208,7 @@ final class RedriveRules {
         Footprint.of(marks) - Footprint.of(group.offsets.redriven().get(request.letters()));
     if (growth > 0 && marks.deliveries().size() > MAX_RANGES) {
       return Checks.refuse(
-          BrokerError.LIMIT_REACHED,
+          BrokerError.NOT_POSSIBLE,
           "too many older dead letters were passed over; send them back or delete them first");
     }
     return checkLimits(request.records(), growth);

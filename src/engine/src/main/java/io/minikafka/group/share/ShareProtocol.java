@@ -83,6 +83,11 @@ public enum ShareProtocol implements GroupProtocol {
         .orElse(Map.of());
   }
 
+  /** See {@link Purge.Scope}. */
+  public static long requeues(Groups groups, String group) {
+    return groups.find(group, ShareGroup.class).map(found -> found.requeues).orElse(0L);
+  }
+
   /** The group's failed jobs, except those that wait for their dead letters. */
   public static List<PartitionFailures> failed(Groups groups, String group, LogStarts starts) {
     return groups

@@ -12,6 +12,7 @@ import io.minikafka.admin.v1.QueueJobState;
 import io.minikafka.admin.v1.QueueServiceListJobsRequest;
 import io.minikafka.admin.v1.QueueServiceListJobsResponse;
 import io.minikafka.admin.v1.QueueStatus;
+import io.minikafka.cli.group.QueueOutput;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.console.http.Problem;
 import io.minikafka.console.http.Request;
@@ -78,6 +79,9 @@ public final class QueueViews {
     if (queue.hasPausedAt()) {
       return Cell.badge("paused", Tone.WARNING);
     }
+    if (!queue.getStoppedReason().isEmpty()) {
+      return Cell.badge("stopped", Tone.BAD);
+    }
     Tone idle = queue.getCounts().getWaiting() > 0 ? Tone.WARNING : Tone.NEUTRAL;
     return queue.getHasWorkers() ? Cell.badge("active", Tone.GOOD) : Cell.badge("no workers", idle);
   }
@@ -122,6 +126,7 @@ public final class QueueViews {
     } else if (!queue.getHasWorkers() && queue.getCounts().getWaiting() > 0) {
       alerts.add(new Alert(Tone.WARNING, "Jobs wait, but no worker is running."));
     }
+    QueueOutput.problems(queue).forEach(text -> alerts.add(new Alert(Tone.WARNING, text)));
     long unwritten =
         described.getPartitionsList().stream().mapToLong(PartitionLag::getWaitingRecords).sum();
     if (unwritten > 0) {

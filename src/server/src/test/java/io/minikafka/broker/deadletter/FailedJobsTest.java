@@ -11,6 +11,7 @@ import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.deadletter.FailedJobs.Job;
 import io.minikafka.broker.queue.JobErrors.Position;
 import io.minikafka.caller.Caller;
+import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.record.DeliveredRange.Failure;
 import io.minikafka.group.share.PartitionFailures;
 import io.minikafka.group.share.ShareProtocol;
@@ -100,20 +101,93 @@ class FailedJobsTest {
     produce(10);
     work("g", 10, FailedJobsTest::isEven);
     awaitCount(5);
-    var preview = value(failed().dismiss(Access.UNRESTRICTED, "g", Long.MAX_VALUE, true));
+    var preview = value(dismiss(Optional.empty(), true));
     assertEquals(5, preview.jobs());
     broker.moveClock(1_000);
     produce(1);
     work("g", 1, FailedJobsTest::isEven);
     awaitCount(6);
 
-    assertEquals(
-        preview, value(failed().dismiss(Access.UNRESTRICTED, "g", preview.newestMs(), false)));
+    assertEquals(preview, value(dismiss(Optional.of(preview.scope()), false)));
 
     broker.restart();
     assertEquals(List.of(10L), offsets(listAll(100)));
     assertEquals(1, redrive(List.of(), false).originals());
     assertEquals(0, count());
+  }
+
+  @Test
+  void dismissalIsStaleAfterAResetThatShowsMoreFailures() throws Exception {
+    produce(10);
+    work("g", 10, FailedJobsTest::isEven);
+    reset(4);
+    var preview = value(dismiss(Optional.empty(), true));
+    assertEquals(2, preview.jobs());
+    reset(10);
+    assertEquals(BrokerError.STATE_MOVED, error(dismiss(Optional.of(preview.scope()), false)));
+    assertEquals(5, count());
+  }
+
+  @Test
+  void secondResetDoesNotReviveArchivedFailuresThatHaveRunAgain() throws Exception {
+    produce(24_000);
+    work("g", 24_000, FailedJobsTest::isEven);
+    broker.moveClock(1_000);
+    reset(0);
+    int accepted = work("g", 4_000, _ -> false).size();
+    // The worker may have fetched further jobs, which then ran too.
+    long ranTo =
+        broker
+            .data()
+            .coordinator()
+            .query(groups -> groups.positions("g"))
+            .get()
+            .orElseThrow()
+            .commits()
+            .get(partition)
+            .deliveries()
+            .stream()
+            .mapToLong(DeliveredRange::end)
+            .max()
+            .orElse(accepted);
+    reset(24_000);
+    broker.restart();
+
+    var left = LongStream.range(ranTo, 24_000).filter(FailedJobsTest::isEven).boxed().toList();
+    assertEquals(left, offsets(listAll(5_000)).stream().sorted().toList());
+    awaitCount(left.size());
+    assertEquals(left.size(), sum(true));
+  }
+
+  @Test
+  void pageAndSearchReadOnlyTheArchivedPagesOfTheirJobs() throws Exception {
+    produce(64_000);
+    work("g", 64_000, FailedJobsTest::isEven);
+    String cursor = value(failed().list(Access.UNRESTRICTED, "g", "", 20_000)).next();
+    listAll(10_000);
+
+    long before = failed().reads();
+    assertEquals(50, value(failed().list(Access.UNRESTRICTED, "g", cursor, 50)).jobs().size());
+    assertEquals(1, value(failed().find("g", Set.of(new Position(partition, 2)))).size());
+    long reads = failed().reads() - before;
+    assertTrue(reads <= 3, reads + " records of the offsets log were read");
+  }
+
+  @Test
+  void secondSearchReadsFewDeadLetters() throws Exception {
+    useLetters("g", DLQ);
+    produce(8_000);
+    work("g", 8_000, FailedJobsTest::isEven);
+    awaitCount(4_000);
+    assertEquals(Map.of(), value(failed().find("g", Set.of(new Position(partition, 1)))));
+
+    for (long offset : List.of(0L, 998L, 1_000L, 7_998L)) {
+      long before = failed().reads();
+      var job = Set.of(new Position(partition, offset));
+      assertEquals(job, value(failed().find("g", job)).keySet());
+      long reads = failed().reads() - before;
+      assertTrue(reads <= 1_000, reads + " letters were read");
+    }
   }
 
   @Test
@@ -237,8 +311,7 @@ class FailedJobsTest {
     deleteRecords("t", 2_001);
     awaitCount(30_999);
 
-    assertEquals(
-        30_999, value(failed().dismiss(Access.UNRESTRICTED, "g", Long.MAX_VALUE, false)).jobs());
+    assertEquals(30_999, value(dismiss(Optional.empty(), false)).jobs());
     broker.restart();
     assertEquals(List.of(), failures());
   }
@@ -248,17 +321,7 @@ class FailedJobsTest {
     produce(22_000);
     work("g", 22_000, FailedJobsTest::isEven);
     broker.moveClock(1_000);
-    try (var admin = broker.admin()) {
-      var offsets = Map.of(new TopicPartition("t", 0), 100L);
-      await(() ->
-          admin
-              .alterShareGroupOffsets("g", offsets)
-              .all()
-              .toCompletionStage()
-              .handle((_, e) -> e == null)
-              .toCompletableFuture()
-              .join());
-    }
+    reset(100);
     assertEquals(50, listAll(100).size());
 
     work("g", 21_900, _ -> false);
@@ -290,8 +353,7 @@ class FailedJobsTest {
     assertEquals(1, redrive(List.of(new LetterRange(0, 10, 11)), false).originals());
     assertEquals(999, count());
     assertEquals(999, listAll(400).size());
-    assertEquals(
-        999, value(failed().dismiss(Access.UNRESTRICTED, "g", Long.MAX_VALUE, false)).jobs());
+    assertEquals(999, value(dismiss(Optional.empty(), false)).jobs());
     assertEquals(0, sum(true));
   }
 
@@ -319,6 +381,21 @@ class FailedJobsTest {
 
   private static boolean isEven(long offset) {
     return offset % 2 == 0;
+  }
+
+  /** Waits until the group's worker has left. */
+  private void reset(long offset) throws Exception {
+    try (var admin = broker.admin()) {
+      var offsets = Map.of(new TopicPartition("t", 0), offset);
+      await(() ->
+          admin
+              .alterShareGroupOffsets("g", offsets)
+              .all()
+              .toCompletionStage()
+              .handle((_, e) -> e == null)
+              .toCompletableFuture()
+              .join());
+    }
   }
 
   private void useLetters(String group, String topic) throws Exception {
@@ -424,6 +501,11 @@ class FailedJobsTest {
       ranges = page.remaining();
     } while (!ranges.isEmpty());
     return originals;
+  }
+
+  private CompletableFuture<Result<Dismissal.Done>> dismiss(
+      Optional<Dismissal.Scope> preview, boolean validateOnly) {
+    return queues().dismiss(Access.UNRESTRICTED, "g", preview, validateOnly);
   }
 
   private DeadLetterQueues queues() {

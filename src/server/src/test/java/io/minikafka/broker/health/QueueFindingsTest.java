@@ -4,9 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.PartitionId;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.caller.Caller;
 import io.minikafka.group.GroupEvent;
+import io.minikafka.group.RestoreOffsets;
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.record.GroupRecord.FailedKey;
+import io.minikafka.group.record.GroupRecord.FailedPage;
 import io.minikafka.group.share.Pause;
 import io.minikafka.result.Result;
 import io.minikafka.security.acl.Access;
@@ -15,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -31,11 +37,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class QueueFindingsTest {
   private EmbeddedBroker broker;
+  private PartitionId partition;
 
   @BeforeEach
   void declareQueue(@TempDir Path data) throws Exception {
     broker = EmbeddedBroker.start(data, "group.defaults", "share.record.lock.duration.ms=3600000");
-    broker.createTopic("jobs", 1);
+    partition = new PartitionId(broker.createTopic("jobs", 1), 0);
     var resets = broker.controls().resets();
     assertInstanceOf(
         Result.Done.class,
@@ -86,6 +93,30 @@ class QueueFindingsTest {
     assertFindsOnly("Queue workers has 3 failed jobs");
     moveClock(Duration.ofDays(8));
     assertEquals(List.of(), findings());
+  }
+
+  @Test
+  void forgottenFailuresAreCounted() throws Exception {
+    try (var worker = worker()) {
+      take(worker).forEach(job -> worker.acknowledge(job, AcknowledgeType.REJECT));
+      worker.commitSync();
+    }
+
+    var count = new FailedPage(new FailedKey("workers", partition, 0), List.of(), 500);
+    var saved =
+        new RestoreOffsets.Saved(
+            "workers", GroupRecord.Group.SHARE, Map.of(), Map.of(), List.of(count));
+    broker
+        .data()
+        .coordinator()
+        .ask(ticket -> new RestoreOffsets(ticket, List.of(saved), List.of()))
+        .get();
+
+    assertTrue(
+        findings()
+            .contains(
+                "Queue workers had too many failures to keep, and forgot 500 further failed jobs."),
+        findings()::toString);
   }
 
   private void moveClock(Duration by) {

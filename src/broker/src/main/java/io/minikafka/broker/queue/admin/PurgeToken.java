@@ -1,6 +1,7 @@
 package io.minikafka.broker.queue.admin;
 
 import io.minikafka.PartitionId;
+import io.minikafka.broker.deadletter.Dismissal;
 import io.minikafka.group.share.Purge.Scope;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
@@ -16,8 +17,8 @@ import java.util.stream.Collectors;
  * written once, which keeps 10,000 partitions within the limit of a request.
  *
  * <pre>
- * jobs-HASH UNFINISHED TOPIC-ID,PARTITION=END,PARTITION=END TOPIC-ID,…
- * failed-HASH NEWEST-FAILURE-MS
+ * jobs-HASH REQUEUES UNFINISHED TOPIC-ID,PARTITION=END,PARTITION=END TOPIC-ID,…
+ * failed-HASH REQUEUES NEWEST-FAILURE-MS
  * </pre>
  */
 record PurgeToken(String group, boolean failed) {
@@ -26,12 +27,12 @@ record PurgeToken(String group, boolean failed) {
     return (failed ? "failed-" : "jobs-") + Integer.toHexString(group.hashCode());
   }
 
-  String encode(long number) {
-    return kind() + " " + number;
+  String encode(Dismissal.Scope scope) {
+    return kind() + " " + scope.requeues() + " " + scope.newestMs();
   }
 
   String encode(Scope scope) {
-    var token = new StringBuilder(encode(scope.unfinished()));
+    var token = new StringBuilder(kind() + " " + scope.requeues() + " " + scope.unfinished());
     scope.ends().keySet().stream()
         .collect(Collectors.groupingBy(PartitionId::topicId))
         .forEach((topic, ids) -> {
@@ -41,9 +42,10 @@ record PurgeToken(String group, boolean failed) {
     return token.toString();
   }
 
-  /** The time of the newest failure to dismiss. An empty token has no limit. */
-  Result<Long> decodeTime(String token) {
-    return decode(token, words -> Long.parseLong(words[1])).map(ms -> ms.orElse(Long.MAX_VALUE));
+  /** An empty token has no scope. */
+  Result<Optional<Dismissal.Scope>> decodeFailed(String token) {
+    return decode(
+        token, words -> new Dismissal.Scope(Long.parseLong(words[1]), Long.parseLong(words[2])));
   }
 
   /** An empty token has no scope. */
@@ -67,7 +69,7 @@ record PurgeToken(String group, boolean failed) {
 
   private static Scope scope(String[] words) {
     Map<PartitionId, Long> ends = new HashMap<>();
-    for (int i = 2; i < words.length; i++) {
+    for (int i = 3; i < words.length; i++) {
       String[] parts = words[i].split("[,=]", -1);
       UUID topic = UUID.fromString(parts[0]);
       for (int j = 1; j < parts.length; j += 2) {
@@ -76,6 +78,6 @@ record PurgeToken(String group, boolean failed) {
             Math.max(0, Long.parseLong(parts[j + 1])));
       }
     }
-    return new Scope(ends, Long.parseLong(words[1]));
+    return new Scope(ends, Long.parseLong(words[1]), Long.parseLong(words[2]));
   }
 }

@@ -158,10 +158,9 @@ public record QueueAdministration(
     Access access = security.access(caller);
     return Futures.map(
         tokens
-            .decodeTime(token)
-            .compose(
-                upToMs -> deadLetters.failedJobs().dismiss(access, group, upToMs, validateOnly)),
-        done -> new Purged(done.jobs(), false, 0, tokens.encode(done.newestMs())));
+            .decodeFailed(token)
+            .compose(scope -> deadLetters.dismiss(access, group, scope, validateOnly)),
+        done -> new Purged(done.jobs(), false, 0, tokens.encode(done.scope())));
   }
 
   private CompletableFuture<Result<Purged>> finishQueued(

@@ -32,7 +32,9 @@ public final class QueueMessages {
     var message =
         QueueStatus.newBuilder()
             .setCounts(counts(status.total()))
-            .setHasWorkers(status.hasWorkers());
+            .setHasWorkers(status.hasWorkers())
+            .setForgottenJobs(status.forgotten());
+    status.stopped().ifPresent(stop -> message.setStoppedReason(stop.reason()));
     for (var topic : status.topics()) {
       message.addTopics(
           QueueTopicCounts.newBuilder().setTopic(topic.name()).setCounts(counts(topic.counts())));
