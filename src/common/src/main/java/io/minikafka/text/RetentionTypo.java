@@ -1,5 +1,6 @@
 package io.minikafka.text;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,13 +14,20 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class RetentionTypo {
   public static final String CONFIG = "retention.ms";
+
+  /** The topic configs that are checked. */
+  public static final List<String> CONFIGS = List.of(CONFIG, "retention.finished.ms");
+
   private static final Pattern SMALL_NUMBER = Pattern.compile("\\+?0*([1-9]\\d{0,2})");
 
   private RetentionTypo() {}
 
   /** Returns the refusal for a topic config as it was typed. Other configs always pass. */
   public static Optional<String> inConfig(String key, String typed) {
-    return key.strip().equalsIgnoreCase(CONFIG) ? inSetting(CONFIG, typed) : Optional.empty();
+    return CONFIGS.stream()
+        .filter(key.strip()::equalsIgnoreCase)
+        .findFirst()
+        .flatMap(name -> inSetting(name, typed));
   }
 
   /** Returns the refusal for a retention that has another name, such as the broker's default. */

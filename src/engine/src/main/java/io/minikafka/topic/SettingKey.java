@@ -282,6 +282,21 @@ public enum SettingKey {
       "confluent.value.subject.name.strategy",
       choice(List.of(SettingKey.TOPIC_NAME_STRATEGY)).noEffect().kafka(Kafka.EXTENSION),
       "How validation finds the subject of a value. Strategies that use the record name are refused."),
+  RETENTION_FINISHED_MS(
+      "retention.finished.ms",
+      FormatVersion.QUEUE_TOPICS,
+      atLeast(Unit.MS, 0)
+          .readFrom(s -> s.store().cleanup().finishedMs())
+          .orMinusOne()
+          .imported(Import.NEVER)
+          .kafka(Kafka.EXTENSION),
+      "Age at which a queue's finished jobs are deleted; -1 for never. Unfinished jobs stay, and"
+          + " failed ones for 30 days."),
+  SCHEDULE_TOPIC(
+      "schedule.topic",
+      FormatVersion.QUEUE_TOPICS,
+      range(Unit.TOPIC, 0, 0).imported(Import.NEVER).kafka(Kafka.EXTENSION),
+      "The schedule that holds this topic's delayed jobs. Its target must be this topic."),
   SCHEDULE_TARGET_TOPIC(
       "schedule.target.topic",
       FormatVersion.SCHEDULES,

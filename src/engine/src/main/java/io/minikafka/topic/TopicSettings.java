@@ -35,6 +35,11 @@ public final class TopicSettings {
   public static final TopicSettings NONE =
       new TopicSettings(new EnumMap<>(SettingKey.class), false, "");
 
+  static final FieldError FINISHED_WITH_COMPACTION =
+      new FieldError(
+          "settings.retention.finished.ms",
+          "retention.finished.ms must be -1 in a compacted topic or a schedule; it needs cleanup.policy=delete");
+
   private final Map<SettingKey, String> values;
 
   // A schedule's state. It is not a config, so no tool that sets configs can change it.
@@ -108,9 +113,22 @@ public final class TopicSettings {
     if (changed.containsKey(SettingKey.SCHEDULE_TARGET_TOPIC)) {
       errors.addAll(ScheduleRules.conflicts(changed));
     }
+    finishedConflict(changed).ifPresent(errors::add);
     return errors.isEmpty()
         ? Result.done(new TopicSettings(changed, paused, lastTarget))
         : Result.refused(Refusal.invalid(errors));
+  }
+
+  /** Compaction removes jobs whether or not they are finished. A schedule is always compacted. */
+  private static Optional<FieldError> finishedConflict(Map<SettingKey, String> own) {
+    boolean compacts =
+        own.containsKey(SettingKey.SCHEDULE_TARGET_TOPIC)
+            || CleanupPolicy.of(own.getOrDefault(SettingKey.CLEANUP_POLICY, ""))
+                .orElseThrow()
+                .compacts();
+    return compacts && !own.getOrDefault(SettingKey.RETENTION_FINISHED_MS, "-1").equals("-1")
+        ? Optional.of(FINISHED_WITH_COMPACTION)
+        : Optional.empty();
   }
 
   /** Returns the overrides in {@link SettingKey} order. */
@@ -178,7 +196,8 @@ public final class TopicSettings {
                 number(SettingKey.DELETE_RETENTION_MS, defaults),
                 Double.parseDouble(value(SettingKey.MIN_CLEANABLE_DIRTY_RATIO, defaults)),
                 number(SettingKey.MIN_COMPACTION_LAG_MS, defaults),
-                number(SettingKey.MAX_COMPACTION_LAG_MS, defaults)),
+                number(SettingKey.MAX_COMPACTION_LAG_MS, defaults),
+                number(SettingKey.RETENTION_FINISHED_MS, defaults)),
             defaults.store().internal());
     return new PartitionSettings(
         store.withTiering(tiering(store, defaults)),
