@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.broker.schedule.JobSelection;
 import io.minikafka.broker.schedule.ScheduleStatus;
-import io.minikafka.broker.schedule.admin.JobSelection;
-import io.minikafka.broker.schedule.admin.ScheduledJobStatus;
+import io.minikafka.broker.schedule.ScheduledJobStatus;
 import io.minikafka.broker.topics.TopicHistory.Outcome;
 import io.minikafka.broker.topics.TopicHistory.Request;
 import io.minikafka.bucket.MemoryBucket;

@@ -20,6 +20,7 @@ import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.admin.v1.ScheduleServiceGrpc;
 import io.minikafka.admin.v1.ScheduleServiceListJobsRequest;
 import io.minikafka.admin.v1.ScheduleServiceListRequest;
+import io.minikafka.admin.v1.ScheduleServiceRegisterJobsRequest;
 import io.minikafka.admin.v1.SchemaServiceGrpc;
 import io.minikafka.admin.v1.SchemaServiceRegisterRequest;
 import io.minikafka.admin.v1.TopicServiceCreateRequest;
@@ -109,7 +110,6 @@ class SchedulesIT {
     }
   }
 
-  /** The broker's memory allows only a few schedules. */
   @AfterEach
   void deleteSchedules() {
     ScheduleServiceGrpc.newBlockingStub(admin)
@@ -322,6 +322,36 @@ class SchedulesIT {
     browser.press("Produce").seesIn(".dialog .alert.bad", "not a waiting job");
     assertEquals(List.of(), waiting("typed"));
     assertEquals(List.of(), keys("typed.out"));
+  }
+
+  @Test
+  void aRecurringJobIsShownEditedRunAndCancelled() throws Exception {
+    createSchedule("digest");
+    var request = ScheduleServiceRegisterJobsRequest.newBuilder().setTopic("digest");
+    request.getRecurrenceBuilder().setCron("@yearly").setZone("Europe/Berlin");
+    request
+        .addJobsBuilder()
+        .setKey(ByteString.copyFromUtf8("k"))
+        .setValue(ByteString.copyFromUtf8("old"));
+    ScheduleServiceGrpc.newBlockingStub(admin).registerJobs(request.build());
+    Instant due = waiting("digest").getFirst().due;
+
+    String edit = "/ui/topics/digest/records/produce?partition=0&offset=0";
+    browser.open(edit).fill("headers", "minikafka.cron=61 * * * *").press("Produce");
+    browser.seesIn(".dialog .alert.bad", "must be 0 to 59");
+    browser.open(edit).fill("value", "new").press("Produce").seesIn("#notice", "Added the job");
+    browser.open("/ui/topics/digest/jobs").seesIn(JOBS, "new", "@yearly (Europe/Berlin)");
+    screenshot("recurring");
+
+    browser.pressIn("@yearly", "Run now").seesIn("dialog", "This adds one run.");
+    browser.press("Run now").seesIn("#notice", "Made the job due now.");
+    browser.await("its delivery", () -> keys("digest.out").equals(List.of("k")));
+    browser.await(
+        "its next run", () -> waiting("digest").equals(List.of(new Job("k", "new", due))));
+
+    browser.open("/ui/topics/digest/jobs").seesIn(JOBS, "@yearly").pressIn("@yearly", "Cancel job");
+    browser.seesIn("dialog", "This ends all runs.").press("Cancel job").sees("Cancelled the job.");
+    assertEquals(List.of(), waiting("digest"));
   }
 
   @Test

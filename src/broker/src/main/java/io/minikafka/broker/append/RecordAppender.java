@@ -5,6 +5,7 @@ import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.records.keys.KeyPlacement;
 import io.minikafka.broker.records.keys.TopicKeys;
 import io.minikafka.broker.records.scan.RawRecord;
+import io.minikafka.broker.schedule.cron.Recurrence;
 import io.minikafka.caller.Caller;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.AppendResult;
@@ -187,6 +188,12 @@ public final class RecordAppender {
               "key",
               "the key is empty, so jobs in the schedule '%s' would replace each other; give each job its own key"
                   .formatted(topic.name())));
+    }
+    if (record.value() != null && topic.entry().own().isSchedule()) {
+      Optional<Refusal> error = Recurrence.check(record);
+      if (error.isPresent()) {
+        return error;
+      }
     }
     return switch (place(record)) {
       case Result.Done<Integer>(Integer partition) -> add(partition, record);

@@ -5,6 +5,7 @@ import io.minikafka.broker.records.keys.TopicKeys;
 import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.broker.records.scan.RecordScan;
 import io.minikafka.broker.schedule.Window.Job;
+import io.minikafka.broker.schedule.cron.Recurrence;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.PartitionStore;
@@ -14,7 +15,6 @@ import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -36,15 +36,17 @@ final class Copies {
   private final NavigableMap<Long, Job> unread = new TreeMap<>();
   private final List<Copy> ready = new ArrayList<>();
   private final List<Job> finished = new ArrayList<>();
+  private final List<Job> recurring = new ArrayList<>();
   private Optional<Refusal> problem = Optional.empty();
 
-  private record Copy(Job job, int partition, ByteBuffer entry) {}
+  private record Copy(Job job, int partition, ByteBuffer entry, boolean recurs) {}
 
   /**
-   * @param finished the jobs whose copies are durable, and those that have left the log
+   * @param finished the jobs whose only copies are durable, and those that have left the log
+   * @param recurring the jobs whose copies are durable, and that need their next runs
    * @param problem why the other jobs were not copied
    */
-  record Outcome(List<Job> finished, Optional<Refusal> problem) {}
+  record Outcome(List<Job> finished, List<Job> recurring, Optional<Refusal> problem) {}
 
   private Copies(Topic target, Executor executor) {
     this.target = target;
@@ -92,11 +94,12 @@ final class Copies {
   }
 
   private void add(Job job, RawRecord record, Arena arena) {
-    ByteBuffer entry = arena.allocate(job.bytes()).asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
-    record.writeEntry(entry);
+    // With the cron headers, a copy that is resent to a schedule would recur.
+    RawRecord.Headers headers = Recurrence.removeFrom(record.headers());
+    var copy = new RawRecord(record.timestamp(), record.key(), record.value(), headers);
     byte[] key = Bytes.of(Objects.requireNonNull(record.key())).toArray();
     int partition = TopicKeys.DEFAULT.partition(key, target.partitions().size());
-    ready.add(new Copy(job, partition, entry.flip()));
+    ready.add(new Copy(job, partition, copy.toEntry(arena), Recurrence.of(record).isPresent()));
   }
 
   private CompletableFuture<Outcome> write(Arena arena) {
@@ -111,7 +114,7 @@ final class Copies {
                   .thenAcceptAsync(result -> onAppended(partition, copies, result), executor));
         });
     return CompletableFuture.allOf(appends.toArray(CompletableFuture<?>[]::new))
-        .thenApply(_ -> new Outcome(finished, problem));
+        .thenApply(_ -> new Outcome(finished, recurring, problem));
   }
 
   /**
@@ -136,7 +139,7 @@ final class Copies {
     if (result instanceof AppendResult.Refused(Refusal why)) {
       refuse(partition, why.error(), why.message());
     } else {
-      copies.forEach(copy -> finished.add(copy.job));
+      copies.forEach(copy -> (copy.recurs ? recurring : finished).add(copy.job));
     }
   }
 

@@ -8,17 +8,19 @@ import io.minikafka.broker.schedule.Window.Job;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Apply the committed records up to that offset to the {@link Window}. This waits for the
  *       transactions that are open there.
  *   <li>Copy the first jobs that were due at the time of step 1, and wait until they are durable.
+ *       Then write the {@link NextRuns} of the recurring ones.
  *   <li>Store the {@link Marks}, and repeat from step 3 while jobs are due.
  * </ol>
  *
@@ -44,12 +47,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Compaction may run meanwhile. If it removes a cancellation that step 2 or a refill has not
  * seen yet, it has removed the job before, and step 3 does not find that job in the log.
  *
+ * <p>A {@link RegistrationWrite} is a step too. It ends the round, because it replaces jobs. The
+ * next one waits for step 3 of a new round, so that registrations cannot stop the delivery.
+ *
  * <p>One thread, and one {@link #step} at a time.
  */
 final class Delivery {
-  /** A step copies at most this much, or one job of any size. */
-  private static final int STEP_BYTES = 1 << 20;
-
   /** Small, because each step of another schedule can wait for several such reads. */
   static final int READ_BYTES = 128 << 10;
 
@@ -58,7 +61,9 @@ final class Delivery {
   private final Target schedule;
   private final Partition log;
   private final Dependencies dependencies;
-  private final Window window = new Window();
+  private final Window window;
+  private final Registrations registrations;
+  private final NextRuns nextRuns;
   private final RefillPace pace;
 
   /** The finished jobs that no mark covers, because an earlier job was refused. */
@@ -82,18 +87,33 @@ final class Delivery {
 
   private long deliveredToMs;
   private OptionalLong nextDueMs = OptionalLong.empty();
+  private WaitingCount waiting = WaitingCount.UNKNOWN;
   private boolean hasReadAll;
+  private boolean mayRegister;
 
   /**
    * What the deliveries of all schedules share.
    *
    * @param clock the time in ms by which jobs are due
-   * @param largeCopy one permit, for copying a job that is larger than a step
    */
   record Dependencies(
-      MarkLog markLog, LongSupplier clock, Executor executor, Semaphore largeCopy) {}
+      MarkLog markLog,
+      LongSupplier clock,
+      LongSupplier nanoTime,
+      Executor executor,
+      WindowMemory memory,
+      CopyLimit copies) {
+    JobLookup lookup(Target schedule, JobSelection jobs) {
+      return new JobLookup(schedule, new RecentWrites(), jobs, executor, nanoTime);
+    }
+  }
 
   private record Round(long timeMs, long endOffset) {}
+
+  /**
+   * @param problem why the other jobs of a step are not finished
+   */
+  private record Outcome(List<Job> finished, Optional<Refusal> problem) {}
 
   /** After the first two, the next step follows at once. */
   enum Next {
@@ -103,7 +123,15 @@ final class Delivery {
     AWAIT_TRANSACTION
   }
 
-  Delivery(Target schedule, Marks stored, Dependencies dependencies) {
+  Delivery(
+      Target schedule,
+      Marks stored,
+      Window window,
+      Registrations registrations,
+      Dependencies dependencies) {
+    this.window = window;
+    this.registrations = registrations;
+    this.nextRuns = new NextRuns(schedule, dependencies);
     this.schedule = schedule;
     this.log = schedule.partition();
     this.dependencies = dependencies;
@@ -112,10 +140,6 @@ final class Delivery {
     this.filledFrom = log.snapshot();
     this.deliveredToMs = dependencies.clock.getAsLong();
     log.maintenance().compactObsolete(stored::isFinished);
-  }
-
-  void setWindowCapacity(int jobs) {
-    window.setCapacity(jobs);
   }
 
   FinishedJobs finishedJobs() {
@@ -135,12 +159,21 @@ final class Delivery {
     return nextDueMs;
   }
 
+  WaitingCount waiting() {
+    return waiting;
+  }
+
   /**
    * Does a limited amount of work. The result completes on the executor.
    *
    * @param target the topic for the copies, or why there is none
    */
   CompletableFuture<Result<Next>> step(Result<Topic> target) {
+    if (mayRegister && !registrations.isEmpty()) {
+      mayRegister = false;
+      return register();
+    }
+    mayRegister = true;
     if (!marksAreStored) {
       return storeMarks();
     }
@@ -157,6 +190,14 @@ final class Delivery {
     return next < round.endOffset ? completedFuture(read(round)) : deliver(round, target);
   }
 
+  private CompletableFuture<Result<Next>> register() {
+    abandonRound();
+    noticeDeletions();
+    return new RegistrationWrite(schedule, registrations.take(), nextRuns, dependencies)
+        .run(window, next, firstWaiting, finishedJobs())
+        .thenApply(_ -> Result.done(Next.READ_MORE));
+  }
+
   /** Call after a failed step, so that new records still replace and cancel jobs. */
   void abandonRound() {
     round = null;
@@ -165,6 +206,11 @@ final class Delivery {
   private Round beginRound() {
     pace.endTurn();
     long timeMs = dependencies.clock.getAsLong();
+    noticeDeletions();
+    return new Round(timeMs, log.highWatermark());
+  }
+
+  private void noticeDeletions() {
     PartitionStore.Snapshot now = log.snapshot();
     if (marks.exceeds(log.resumeOffset())) {
       // A repair has truncated the log, and new jobs will reuse these offsets.
@@ -174,13 +220,13 @@ final class Delivery {
     if (now.epoch() != filledFrom.epoch()) {
       firstWaiting = 0;
       unmarked.clear();
+      nextRuns.clear();
     }
     if (now.epoch() != filledFrom.epoch() || now.start() != filledFrom.start()) {
       window.clear();
       next = firstWaiting;
       filledFrom = now;
     }
-    return new Round(timeMs, log.highWatermark());
   }
 
   private Result<Next> read(Round current) {
@@ -192,8 +238,10 @@ final class Delivery {
       }
       return Result.done(Next.AWAIT_TRANSACTION);
     }
+    dependencies.memory.resize(window);
     return RawRecord.scanCommitted(schedule, next, to, READ_BYTES, this::apply)
         .map(offset -> {
+          mayRegister = false;
           next = advance(next, offset);
           return Next.READ_MORE;
         });
@@ -257,20 +305,51 @@ final class Delivery {
     // The clock may have been set back during the round.
     Position due = Position.endOf(Math.min(current.timeMs, dependencies.clock.getAsLong()));
     noteProgress(due);
-    List<Job> jobs = window.firstJobs(due, MAX_REPEATS - unmarked.size(), STEP_BYTES);
+    if (!nextRuns.isEmpty()) {
+      return writeNextRuns(List.of(), Optional.empty())
+          .thenCompose(outcome -> finish(current, due, outcome));
+    }
+    List<Job> jobs = dependencies.copies.select(window, due, MAX_REPEATS - unmarked.size());
     if (jobs.isEmpty()) {
       return endRound(current, due, target instanceof Result.Done<?>);
     }
     return target.compose(topic -> {
-      int permits = jobs.getFirst().bytes() > STEP_BYTES ? 1 : 0;
-      if (!dependencies.largeCopy.tryAcquire(permits)) {
+      Optional<Runnable> release = dependencies.copies.tryAcquire(jobs);
+      if (release.isEmpty()) {
         return completedFuture(Result.done(Next.PAUSE));
       }
       return completedFuture(topic)
-          .thenCompose(_ -> Copies.append(schedule, jobs, topic, dependencies.executor))
-          .whenComplete((_, _) -> dependencies.largeCopy.release(permits))
+          .thenCompose(_ -> copy(jobs, topic))
+          .whenComplete((_, _) -> release.get().run())
           .thenCompose(outcome -> finish(current, due, outcome));
     });
+  }
+
+  private CompletableFuture<Outcome> copy(List<Job> jobs, Topic target) {
+    // The clock may have been set back since these jobs were found to be due.
+    long timeMs = Math.max(dependencies.clock.getAsLong(), jobs.getLast().position().dueMs());
+    return Copies.append(schedule, jobs, target, dependencies.executor)
+        .thenCompose(copies -> {
+          if (copies.recurring().isEmpty()) {
+            return completedFuture(new Outcome(copies.finished(), copies.problem()));
+          }
+          nextRuns.add(copies.recurring(), timeMs, next);
+          return writeNextRuns(copies.finished(), copies.problem());
+        });
+  }
+
+  /** Adds the recurring jobs to the outcome of the others. */
+  private CompletableFuture<Outcome> writeNextRuns(List<Job> others, Optional<Refusal> problem) {
+    // The next round reads the new records, or waits for the transaction that prevents one.
+    abandonRound();
+    return nextRuns
+        .write()
+        .thenApply(written ->
+            switch (written) {
+              case Result.Done<List<Job>>(List<Job> jobs) ->
+                  new Outcome(Stream.concat(others.stream(), jobs.stream()).toList(), problem);
+              case Result.Refused<List<Job>>(Refusal why) -> new Outcome(others, Optional.of(why));
+            });
   }
 
   private CompletableFuture<Result<Next>> endRound(Round current, Position due, boolean hasTarget) {
@@ -294,6 +373,7 @@ final class Delivery {
 
   private void noteProgress(Position due) {
     Position first = window.first();
+    waiting = window.count();
     if (!window.needsRefill()) {
       nextDueMs =
           first.equals(Position.END) ? OptionalLong.empty() : OptionalLong.of(first.dueMs());
@@ -308,8 +388,7 @@ final class Delivery {
   }
 
   /** Refused jobs stay in the window, and the mark stays before them. */
-  private CompletableFuture<Result<Next>> finish(
-      Round current, Position due, Copies.Outcome copies) {
+  private CompletableFuture<Result<Next>> finish(Round current, Position due, Outcome copies) {
     Result<Next> result =
         copies.problem().map(Result::<Next>refused).orElse(Result.done(Next.CONTINUE));
     if (copies.finished().isEmpty()) {

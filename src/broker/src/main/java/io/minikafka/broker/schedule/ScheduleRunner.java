@@ -17,11 +17,11 @@ import io.minikafka.topic.TopicSettings;
 import io.minikafka.topic.Topics;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +36,8 @@ final class ScheduleRunner {
 
   private static final long POLL_MS = 250;
 
-  /** A schedule without a target has no share of the memory, and needs only its next due time. */
-  private static final int JOBS_WITHOUT_TARGET = 32;
+  private static final Refusal STOPPING =
+      Refusal.of(BrokerError.SHUTTING_DOWN, "the broker is stopping");
 
   private static final String CLOCK_HELD =
       "the clock has jumped forward, or the machine has slept, and the retention hold keeps the earlier time; if the clock is right, run 'minikafka broker resume-retention'";
@@ -46,7 +46,8 @@ final class ScheduleRunner {
   private final Target schedule;
   private final Schedules.Dependencies dependencies;
   private final Delivery.Dependencies shared;
-  private final IntSupplier windowCapacity;
+  private final Window window = new Window();
+  private final Registrations registrations = new Registrations();
   private final PeriodicTask task;
 
   /** Null until the marks are loaded. */
@@ -55,10 +56,14 @@ final class ScheduleRunner {
   /** Guarded by this. Completes at the next pause. */
   private CompletableFuture<Void> paused = completedFuture(null);
 
+  /** Guarded by this. Whether steps follow each other, so that a registration needs no wake-up. */
+  private boolean isRunning;
+
   /** Guarded by this. Completes when the last step or change has ended. */
   private CompletableFuture<?> lastTurn = completedFuture(true);
 
   private volatile OptionalLong nextDueMs = OptionalLong.empty();
+  private volatile WaitingCount waiting = WaitingCount.UNKNOWN;
   private volatile long deliveredToMs;
   private volatile String storageFailure = "";
   private volatile boolean awaitsTransaction;
@@ -78,13 +83,11 @@ final class ScheduleRunner {
       Topics topics,
       Topic schedule,
       Schedules.Dependencies dependencies,
-      Delivery.Dependencies shared,
-      IntSupplier windowCapacity) {
+      Delivery.Dependencies shared) {
     this.topics = topics;
     this.schedule = new Target(schedule, schedule.partitions().getFirst());
     this.dependencies = dependencies;
     this.shared = shared;
-    this.windowCapacity = windowCapacity;
     this.task = PeriodicTask.async(dependencies.timers(), POLL_MS, this::runUntilPause);
     this.deliveredToMs = shared.clock().getAsLong();
   }
@@ -96,13 +99,36 @@ final class ScheduleRunner {
   /** The result completes when the running step has stored its marks. */
   synchronized CompletableFuture<Void> stop() {
     task.stop();
-    return paused;
+    return paused.thenRun(() -> shared.memory().remove(window));
+  }
+
+  /** See {@link Schedules#register}. */
+  synchronized CompletableFuture<Result<List<Position>>> register(List<RecurringJob> jobs) {
+    if (task.isStopped()) {
+      return Result.refusedFuture(stopReason());
+    }
+    CompletableFuture<Result<List<Position>>> result = registrations.add(jobs);
+    var _ = runUntilPause();
+    return result;
+  }
+
+  private Refusal stopReason() {
+    return settings().isEmpty() ? Refusal.unknownTopic(schedule.topic().name()) : STOPPING;
   }
 
   private synchronized CompletableFuture<Void> runUntilPause() {
-    paused = new CompletableFuture<>();
-    continueUntil(paused);
+    if (!isRunning) {
+      isRunning = true;
+      paused = new CompletableFuture<>();
+      continueUntil(paused);
+    }
     return paused;
+  }
+
+  /** Returns false if a registration waits. */
+  private synchronized boolean tryPause() {
+    isRunning = !registrations.isEmpty();
+    return !isRunning;
   }
 
   /** Each step is a task of its own, so that a long scan does not delay other schedules. */
@@ -115,7 +141,11 @@ final class ScheduleRunner {
                         e -> Result.refused(BrokerError.INTERNAL_ERROR, "" + Futures.cause(e)))
                     .thenApplyAsync(this::afterStep, shared.executor()))
             .whenComplete((continues, _) -> {
-              if (Boolean.TRUE.equals(continues)) {
+              if (continues == null) {
+                // The executor has stopped.
+                registrations.refuseAll(STOPPING);
+              }
+              if (Boolean.TRUE.equals(continues) || !tryPause()) {
                 continueUntil(pause);
               } else {
                 pause.complete(null);
@@ -151,7 +181,8 @@ final class ScheduleRunner {
   private Result<Delivery> load() {
     try {
       if (delivery == null) {
-        delivery = new Delivery(schedule, shared.markLog().load(schedule.topic().id()), shared);
+        Marks marks = shared.markLog().load(schedule.topic().id());
+        delivery = new Delivery(schedule, marks, window, registrations, shared);
       }
       return Result.done(delivery);
     } catch (IOException e) {
@@ -162,18 +193,14 @@ final class ScheduleRunner {
   private CompletableFuture<Result<Next>> step() {
     TopicSettings own = settings().orElse(null);
     if (task.isStopped() || own == null) {
+      registrations.refuseAll(stopReason());
       return completedFuture(Result.done(Next.PAUSE));
     }
     // A paused schedule is still read, so that its status shows the jobs that are overdue.
-    int capacity =
-        own.scheduleTarget().isPresent() ? windowCapacity.getAsInt() : JOBS_WITHOUT_TARGET;
+    shared.memory().beforeStep(window, own.scheduleTarget().isPresent());
     Result<Topic> target = target(own);
     lacksTarget = target instanceof Result.Refused<?>;
-    return load()
-        .compose(loaded -> {
-          loaded.setWindowCapacity(capacity);
-          return loaded.step(target);
-        });
+    return load().compose(loaded -> loaded.step(target));
   }
 
   /** Returns whether the next step follows at once. */
@@ -182,6 +209,7 @@ final class ScheduleRunner {
     Delivery current = delivery;
     if (current != null) {
       nextDueMs = current.nextDueMs();
+      waiting = current.waiting();
       deliveredToMs = current.deliveredToMs();
     }
     return switch (result) {
@@ -204,6 +232,8 @@ final class ScheduleRunner {
         storageFailure = lacksTarget ? "" : why.message();
         if (current != null) {
           current.abandonRound();
+        } else {
+          registrations.refuseAll(why);
         }
         yield false;
       }
@@ -265,6 +295,7 @@ final class ScheduleRunner {
         own.scheduleTarget().orElse(""),
         own.isPaused(),
         nextDueMs,
+        waiting,
         lateSeconds,
         problem.cause,
         problem.message);

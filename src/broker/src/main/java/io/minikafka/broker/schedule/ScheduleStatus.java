@@ -8,6 +8,7 @@ import java.util.OptionalLong;
  * @param target empty if the topic's config is
  * @param paused whether only a resume lets it deliver again
  * @param nextDueMs the due time of the first waiting job; empty if none waits, or it is unknown
+ * @param waiting how many jobs waited at the last round
  * @param lateSeconds how far delivery is behind the clock, rounded down
  * @param problem the cause as a sentence, with its remedy; empty for {@link Cause#NONE}
  */
@@ -16,6 +17,7 @@ public record ScheduleStatus(
     String target,
     boolean paused,
     OptionalLong nextDueMs,
+    WaitingCount waiting,
     long lateSeconds,
     Cause cause,
     String problem) {

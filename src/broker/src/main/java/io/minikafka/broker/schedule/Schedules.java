@@ -15,25 +15,23 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Delivers the jobs of all schedules, and divides the memory among them. Without a schedule, it
- * uses neither a timer nor a thread. Any thread; never blocks.
+ * Delivers the jobs of all schedules. Without a schedule, it uses neither a timer nor a thread. Any
+ * thread; never blocks.
  */
 public final class Schedules {
-  /** With a smaller window, a backlog would need a scan of the log for every step. */
-  private static final int MIN_WINDOW_JOBS = 1_000;
+  /** Each schedule can have this many jobs in memory, even if all of them need more. */
+  private static final int MIN_WINDOW_JOBS = 48;
 
   private final Topics topics;
   private final Dependencies dependencies;
   private final Delivery.Dependencies shared;
-  private final LongSupplier memoryBytes;
   private final Map<UUID, ScheduleRunner> runners = new ConcurrentHashMap<>();
 
-  /** The number of schedules that have a target. A pause keeps the memory for the resume. */
+  /** The number of schedules that have a target. */
   private volatile int active;
 
   /** Guarded by this. */
@@ -52,13 +50,14 @@ public final class Schedules {
   public Schedules(Topics topics, LongSupplier memoryBytes, Dependencies dependencies) {
     this.topics = topics;
     this.dependencies = dependencies;
-    this.memoryBytes = memoryBytes;
     this.shared =
         new Delivery.Dependencies(
             new MarkLog(topics, dependencies.wallClock),
             dependencies.dueClock,
+            dependencies.timers::nanoTime,
             dependencies.executor,
-            new Semaphore(1));
+            new WindowMemory(memoryBytes),
+            new CopyLimit());
   }
 
   /** How many schedules this much heap allows. */
@@ -103,17 +102,11 @@ public final class Schedules {
                 .count();
     for (Topic schedule : schedules) {
       if (!runners.containsKey(schedule.id())) {
-        var runner =
-            new ScheduleRunner(topics, schedule, dependencies, shared, this::windowCapacity);
+        var runner = new ScheduleRunner(topics, schedule, dependencies, shared);
         runners.put(schedule.id(), runner);
         runner.start();
       }
     }
-  }
-
-  private int windowCapacity() {
-    long jobs = memoryBytes.getAsLong() / Window.JOB_BYTES;
-    return Math.clamp(jobs / Math.max(1, active), 1, Integer.MAX_VALUE);
   }
 
   /** Empty unless the topic is a schedule. */
@@ -144,6 +137,12 @@ public final class Schedules {
   public <T> CompletableFuture<Result<T>> betweenSteps(
       Topic schedule, Function<FinishedJobs, CompletableFuture<Result<T>>> change) {
     return runner(schedule).compose(runner -> runner.betweenSteps(change));
+  }
+
+  /** Stores jobs that have passed the checks of an append; see {@link RegistrationWrite}. */
+  public CompletableFuture<Result<List<Position>>> register(
+      Topic schedule, List<RecurringJob> jobs) {
+    return runner(schedule).compose(runner -> runner.register(jobs));
   }
 
   private Result<ScheduleRunner> runner(Topic schedule) {

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -25,6 +26,9 @@ public final class Window {
   /** The heap for one job: its three objects, and its entries in the two maps. */
   public static final int JOB_BYTES = 160;
 
+  /** What an empty window needs. */
+  static final int MIN_JOBS = 32;
+
   private final NavigableMap<Position, Job> byPosition = new TreeMap<>();
   private final KeyHasher hasher = new KeyHasher();
   private Map<KeyHasher.Key, Job> byKey = new HashMap<>();
@@ -34,6 +38,10 @@ public final class Window {
   private Position refillHorizon = Position.END;
 
   private int capacity = 1;
+  private int candidates;
+
+  /** The most jobs that {@link #byKey} has had. */
+  private int peakSize;
 
   /**
    * @param bytes the size of the job's copy
@@ -41,13 +49,35 @@ public final class Window {
   public record Job(Position position, KeyHasher.Key key, int bytes) {}
 
   public void setCapacity(int jobs) {
-    boolean shrinks = jobs < capacity;
     capacity = jobs;
     evict();
-    if (shrinks) {
+    if (size() < peakSize / 3) {
       // A hash map keeps its table.
       byKey = new HashMap<>(byKey);
+      peakSize = size();
     }
+  }
+
+  int size() {
+    return byPosition.size();
+  }
+
+  /** The capacity that lets its jobs double, or any capacity once it has overflowed. */
+  int need() {
+    return hasAll() ? Math.clamp(2L * size() + MIN_JOBS, 0, Integer.MAX_VALUE) : Integer.MAX_VALUE;
+  }
+
+  WaitingCount count() {
+    return new WaitingCount(size() - candidates, hasAll());
+  }
+
+  private boolean hasAll() {
+    return horizon.equals(Position.END);
+  }
+
+  /** The job or candidate with this key. */
+  Optional<Position> find(ByteBuffer key) {
+    return Optional.ofNullable(byKey.get(hasher.hash(key))).map(Job::position);
   }
 
   /**
@@ -95,6 +125,8 @@ public final class Window {
       var job = new Job(position, key, Math.toIntExact(record.entryBytes()));
       byPosition.put(position, job);
       byKey.put(key, job);
+      candidates += admits(position) ? 0 : 1;
+      peakSize = Math.max(peakSize, size());
       evict();
     }
   }
@@ -109,7 +141,9 @@ public final class Window {
   }
 
   public void remove(Job job) {
-    byPosition.remove(job.position);
+    if (byPosition.remove(job.position) != null && !admits(job.position)) {
+      candidates--;
+    }
     byKey.remove(job.key, job);
   }
 
@@ -142,7 +176,7 @@ public final class Window {
    * half then has to last while the log is read, and the other half takes the candidates.
    */
   boolean tryBeginRefill() {
-    if (isRefilling() || horizon.equals(Position.END) || byPosition.size() > capacity / 2) {
+    if (isRefilling() || hasAll() || byPosition.size() > capacity / 2) {
       return false;
     }
     refillHorizon = Position.END;
@@ -157,11 +191,13 @@ public final class Window {
   /** Call when the refill has reached the last record that was applied. */
   void endRefill() {
     horizon = refillHorizon;
+    candidates = 0;
   }
 
   public void clear() {
     byPosition.clear();
     byKey.clear();
+    candidates = 0;
     horizon = Position.END;
     refillHorizon = Position.END;
   }

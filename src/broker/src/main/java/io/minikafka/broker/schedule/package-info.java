@@ -6,6 +6,10 @@
  * and a {@code Window} holds the next ones in memory. {@code Delivery} is the algorithm, and {@code
  * Schedules} runs it for each schedule. All of them share one thread, which blocks on reads but
  * never waits for a write.
+ *
+ * <p>A <em>recurring</em> job is a job with cron headers, due at its next run. {@code
+ * RegistrationWrite} stores it, and {@code NextRuns} replaces it after each run. Both use {@code
+ * JobLookup}, which finds the states of given jobs in the log.
  */
 @NullMarked
 package io.minikafka.broker.schedule;

@@ -132,6 +132,25 @@ class DeliveryTest {
     assertTrue(worstMs <= 1_000, worstMs + " ms late");
   }
 
+  /** With a few more than the schedules that may take full steps at once. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 100_000})
+  void manySchedulesDrainTheirBacklogsTogether(int valueBytes) throws IOException {
+    create(1_000, 1);
+    int jobs = valueBytes == 1 ? 300 : 3;
+    List<String> schedules = numbers(8).stream().map(number -> "s" + number).toList();
+    schedules.forEach(this::createSchedule);
+    for (String schedule : schedules) {
+      numbers(jobs)
+          .forEach(
+              key -> send(schedule, schedule + "-" + key, clock.millis(), new byte[valueBytes]));
+    }
+    run(5_000);
+
+    assertEquals(8 * jobs, copies.size());
+    assertEquals(8L * jobs, keys().stream().distinct().count());
+  }
+
   @Test
   void cancellationsAndReplacementsWinDuringARefill() throws IOException {
     create(150, 1);

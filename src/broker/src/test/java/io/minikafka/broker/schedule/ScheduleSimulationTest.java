@@ -15,14 +15,20 @@ import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** Runs {@link ScheduleWorld}. Each negative control removes one safeguard. */
+/**
+ * Runs {@link ScheduleWorld} and {@link RecurringWorld}. Each negative control removes one
+ * safeguard.
+ */
 @Scaled
 @Extended
 class ScheduleSimulationTest {
@@ -50,13 +56,46 @@ class ScheduleSimulationTest {
   }
 
   @Test
+  void noRunOfARecurringJobIsLostAndACancelledOneNeverRunsAgain() {
+    Map<String, Long> counts = new HashMap<>();
+    Seeds.each(
+        Scale.of(20, 500),
+        seed ->
+            new RecurringWorld(seed).run().forEach((kind, n) -> counts.merge(kind, n, Long::sum)));
+    for (String kind : List.of("runs", "registrations", "cancellations", "transactions")) {
+      assertTrue(counts.get(kind) > 100, counts::toString);
+    }
+  }
+
+  @Test
+  void findsLostRunsIfARegistrationIgnoresAnOverdueJob() {
+    assertRecurringFinds("lost", 1, world -> world.registersBlindly = true);
+  }
+
+  @Test
+  void findsRunsOfCancelledJobsIfCommittedCancellationsAreSkipped() {
+    Predicate<BatchMarker> all = _ -> true;
+    UnaryOperator<PartitionStore> abortsAll =
+        store -> withIndex(withIndex(store, "aborted", all), "hasAbortedFrom", true);
+    assertRecurringFinds("cancelled", 25, world -> world.stores = changed(abortsAll));
+  }
+
+  @Test
+  void findsLostRunsIfAbortedCancellationsCount() {
+    assertRecurringFinds(
+        "lost",
+        1,
+        world -> world.stores = changed(store -> withIndex(store, "hasAbortedFrom", false)));
+  }
+
+  @Test
   void findsEarlyJobsWithAClockThatIsAhead() {
     assertFinds("early", world -> world.clockErrorMs = 200);
   }
 
   @Test
   void findsDuplicatesIfAStopDoesNotWaitForTheMarks() {
-    assertFinds("duplicate", 16, world -> world.awaitsLastStep = false);
+    assertFinds("duplicate", 58, world -> world.awaitsLastStep = false);
   }
 
   @Test
@@ -111,12 +150,33 @@ class ScheduleSimulationTest {
    * @param firstSeed one that has found a rare fault, which saves the search for it
    */
   private static void assertFinds(String guarantee, long firstSeed, Consumer<ScheduleWorld> fault) {
+    assertSomeSeedFinds(
+        guarantee,
+        firstSeed,
+        seed -> {
+          var world = new ScheduleWorld(seed);
+          fault.accept(world);
+          world.run();
+        });
+  }
+
+  private static void assertRecurringFinds(
+      String guarantee, long firstSeed, Consumer<RecurringWorld> fault) {
+    assertSomeSeedFinds(
+        guarantee,
+        firstSeed,
+        seed -> {
+          var world = new RecurringWorld(seed);
+          fault.accept(world);
+          world.run();
+        });
+  }
+
+  private static void assertSomeSeedFinds(String guarantee, long firstSeed, LongConsumer run) {
     List<String> others = new ArrayList<>();
     for (long seed = firstSeed; seed < firstSeed + 100; seed++) {
-      var world = new ScheduleWorld(seed);
-      fault.accept(world);
       try {
-        world.run();
+        run.accept(seed);
       } catch (Violation found) {
         if (found.getMessage().startsWith(guarantee)) {
           return;
@@ -128,14 +188,12 @@ class ScheduleSimulationTest {
   }
 
   private static Consumer<ScheduleWorld> changeStores(UnaryOperator<PartitionStore> change) {
-    return world ->
-        world.stores =
-            real ->
-                after(
-                    PartitionStores.class,
-                    real,
-                    "open",
-                    store -> change.apply((PartitionStore) store));
+    return world -> world.stores = changed(change);
+  }
+
+  private static UnaryOperator<PartitionStores> changed(UnaryOperator<PartitionStore> change) {
+    return real ->
+        after(PartitionStores.class, real, "open", store -> change.apply((PartitionStore) store));
   }
 
   private static PartitionStore withIndex(PartitionStore store, String method, Object result) {

@@ -79,6 +79,7 @@ final class EncodingSink implements RecordSink {
     while (!pending.isEmpty()) {
       passFirstBatch();
     }
+    next.flush();
   }
 
   private void startBatch() throws IOException {

@@ -11,6 +11,7 @@ import io.minikafka.cli.option.OutputOption;
 import io.minikafka.cli.option.PartitionerOption;
 import io.minikafka.cli.option.WantedDurability;
 import io.minikafka.cli.option.WholeNumber;
+import io.minikafka.cli.output.JsonObject;
 import io.minikafka.client.MinikafkaException;
 import io.minikafka.client.NotSentException;
 import io.minikafka.client.Producer;
@@ -22,6 +23,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -50,6 +52,7 @@ import picocli.CommandLine.Parameters;
       "  minikafka produce access --file access.log --batch 1000",
       "  printf 'ada:1\\nbob:2\\n' | minikafka produce users --key-separator :",
       "  echo remind | minikafka produce jobs.later --key order-17 --at +30d",
+      "  echo digest | minikafka produce jobs.later --key digest --cron '0 6 * * *'",
       "  minikafka consume users --output json | minikafka produce copy --input json",
       "  minikafka produce orders --file orders.jsonl --value-schema latest",
       "  minikafka produce blobs --raw --file any.bin --partition 0",
@@ -97,6 +100,19 @@ public final class ProduceCommand extends BaseCommand implements Change {
       description =
           "The timestamp of every record: now, a duration after now (+30d) or a time with a zone. Only a topic with schedule.target.topic delays records until then.")
   @Nullable Long timestamp;
+
+  @Option(
+      names = "--cron",
+      paramLabel = "EXPRESSION",
+      description =
+          "Register each record as a recurring job of a schedule, under its key: five fields, such as '0 6 * * mon-fri', or a name such as @daily.")
+  @Nullable String cron;
+
+  @Option(
+      names = "--zone",
+      paramLabel = "ZONE",
+      description = "The time zone of --cron, such as Europe/Berlin. Default: UTC.")
+  @Nullable String zone;
 
   @Option(
       names = "--key-separator",
@@ -170,6 +186,9 @@ public final class ProduceCommand extends BaseCommand implements Change {
 
   private final ProduceOutcome outcome = new ProduceOutcome();
 
+  /** Null without --cron. */
+  private @Nullable RecurringSink recurring;
+
   /** Null until a record needs it, so that input without keys never asks the broker. */
   private @Nullable TopicHash keyHash;
 
@@ -181,6 +200,7 @@ public final class ProduceCommand extends BaseCommand implements Change {
           "--input json cannot be combined with --raw, --key, --key-separator or --null-value");
     }
     checkSchemaOptions();
+    checkCronOptions();
     ProducerSettings settings = settings();
     LineRecords records =
         new LineRecords(
@@ -202,13 +222,13 @@ public final class ProduceCommand extends BaseCommand implements Change {
         guard.checkDueTime(timestamp, err());
       }
       try (ProduceEnd end = new ProduceEnd(producer, () -> interrupted(progress))) {
-        AdminOption encoder = schemas.encodes() ? admin().orElseThrow() : null;
-        try (var _ = encoder == null ? null : encoder.keepConnections()) {
-          RecordSink sink = sink(producer, guard, progress, encoder);
+        AdminOption admin = schemas.encodes() || cron != null ? admin().orElseThrow() : null;
+        try (var _ = admin == null ? null : admin.keepConnections()) {
+          RecordSink sink = sink(producer, guard, progress, admin);
           if (input == OutputOption.Kind.JSON) {
             sendJson(in, records, partitionCount, guard, sink);
           } else {
-            send(lines(schemas.encodes() ? flushing(in, sink) : in, records), sink);
+            send(lines(admin == null ? in : flushing(in, sink), records), sink);
           }
         } finally {
           producer.flush();
@@ -275,12 +295,26 @@ public final class ProduceCommand extends BaseCommand implements Change {
     }
   }
 
+  private void checkCronOptions() {
+    if (cron == null) {
+      if (zone != null) {
+        throw usageError("--zone needs --cron");
+      }
+    } else if (timestamp != null) {
+      throw usageError("--cron cannot be combined with --at");
+    } else if (key == null && keySeparator == null && input != OutputOption.Kind.JSON) {
+      throw usageError("--cron needs --key, which names the job");
+    } else if (admin().isEmpty()) {
+      throw usageError("with --broker, --cron needs --admin: the same broker's HTTP port");
+    }
+  }
+
   private Optional<AdminOption> admin() {
     return schemas.admin(broker).map(address -> AdminOption.beside(broker, address));
   }
 
   private RecordSink sink(
-      Producer producer, ScheduleGuard guard, Progress progress, @Nullable AdminOption encoder) {
+      Producer producer, ScheduleGuard guard, Progress progress, @Nullable AdminOption admin) {
     RecordSink sink =
         record -> {
           if (outcome.failure() == null) {
@@ -295,7 +329,13 @@ public final class ProduceCommand extends BaseCommand implements Change {
             outcome.show(progress);
           }
         };
-    return encoder == null ? sink : new EncodingSink(topic, schemas, encoder, sink);
+    if (admin != null && cron != null) {
+      recurring = new RecurringSink(topic, cron, zone, admin, outcome);
+      sink = recurring;
+    }
+    return admin != null && schemas.encodes()
+        ? new EncodingSink(topic, schemas, admin, sink)
+        : sink;
   }
 
   private ProducerRecord placeByKey(ProducerRecord record, Producer producer) throws IOException {
@@ -356,10 +396,13 @@ public final class ProduceCommand extends BaseCommand implements Change {
 
   private void summary(Progress progress) {
     progress.end();
+    Optional<Instant> nextRun = Optional.ofNullable(recurring).flatMap(RecurringSink::nextRun);
     if (output.isJson()) {
-      outcome.json(topic).print();
+      JsonObject json = outcome.json(topic);
+      nextRun.ifPresent(time -> json.put("dueTime", time.toString()));
+      json.print();
     } else {
-      err().println(outcome.summary(progress));
+      err().println(outcome.summary(progress) + nextRun.map("; next run %s"::formatted).orElse(""));
     }
   }
 

@@ -172,6 +172,12 @@ final class WaitingJobSink implements RecordSink {
           "an open transaction may change the job at offset %d of %s; retry when it has ended"
               .formatted(held.origin.offset, held.origin.topic));
     }
+    if (state == JobState.JOB_STATE_REPLACED && held.origin.waited && recurs(held.record)) {
+      // Each run replaces a recurring job, and a listing does not have the new record.
+      throw new IOException(
+          "the recurring job at offset %d of %s has run or changed since it was listed; pause that schedule, and list its jobs again"
+              .formatted(held.origin.offset, held.origin.topic));
+    }
     if (state != JobState.JOB_STATE_NOT_FOUND) {
       return state == JobState.JOB_STATE_WAITING;
     }
@@ -185,6 +191,10 @@ final class WaitingJobSink implements RecordSink {
                 held.origin.offset,
                 held.origin.topic,
                 destination.admin().isEmpty() ? " without --admin" : " in this broker"));
+  }
+
+  private static boolean recurs(ProducerRecord job) {
+    return job.headers().stream().anyMatch(header -> header.key().equals("minikafka.cron"));
   }
 
   private void pass(ProducerRecord record, @Nullable String decoded) throws IOException {

@@ -5,6 +5,7 @@ import io.minikafka.admin.v1.FoundRecord;
 import io.minikafka.admin.v1.JobSelection;
 import io.minikafka.admin.v1.JobState;
 import io.minikafka.admin.v1.JobStatus;
+import io.minikafka.admin.v1.Recurrence;
 import io.minikafka.admin.v1.ScheduleServiceListJobsResponse;
 import io.minikafka.cli.command.ChangeCommand;
 import io.minikafka.cli.option.ConsentOption;
@@ -13,7 +14,9 @@ import io.minikafka.text.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Mixin;
 
 /** Changes the jobs with some keys at once, or those that match conditions after a preview. */
@@ -33,6 +36,9 @@ abstract class JobChangeCommand extends ChangeCommand {
   private final JobState alsoSuccess;
 
   // The outcomes of the jobs that match the conditions.
+  /** Of the recurring jobs in the preview, by offset. */
+  private final Map<Long, Recurrence> recurrences = new HashMap<>();
+
   private long changed;
   private long missed;
 
@@ -90,7 +96,10 @@ abstract class JobChangeCommand extends ChangeCommand {
         JobStream.read(
             admin,
             jobs.listing(spec, PREVIEW_JOBS, ScheduleJobsCommand.TABLE_BYTES),
-            page -> first.addAll(page.getJobsList()));
+            page -> {
+              first.addAll(page.getJobsList());
+              recurrences.putAll(page.getRecurrencesMap());
+            });
     if (first.isEmpty()) {
       printResult(totals(), "no waiting job matches");
       preview.report(err());
@@ -114,8 +123,8 @@ abstract class JobChangeCommand extends ChangeCommand {
     return requireNoneMissed();
   }
 
-  private static void printPreview(List<FoundRecord> first, JobStream preview, PrintWriter to) {
-    JobOutput.table(first).print(to);
+  private void printPreview(List<FoundRecord> first, JobStream preview, PrintWriter to) {
+    JobOutput.table(first, recurrences).print(to);
     if (preview.hasMore()) {
       to.println("and more");
     }

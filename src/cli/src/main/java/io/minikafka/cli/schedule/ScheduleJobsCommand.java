@@ -2,6 +2,7 @@ package io.minikafka.cli.schedule;
 
 import io.minikafka.admin.v1.FoundRecord;
 import io.minikafka.admin.v1.JobStatus;
+import io.minikafka.admin.v1.Recurrence;
 import io.minikafka.admin.v1.ScheduleServiceDescribeJobsRequest;
 import io.minikafka.admin.v1.ScheduleServiceListJobsRequest;
 import io.minikafka.cli.command.AdminCommand;
@@ -17,7 +18,9 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,6 +57,7 @@ final class ScheduleJobsCommand extends AdminCommand {
   long max = 100;
 
   private final List<FoundRecord> rows = new ArrayList<>();
+  private final Map<Long, Recurrence> recurrences = new HashMap<>();
   private long listed;
 
   @Override
@@ -105,6 +109,7 @@ final class ScheduleJobsCommand extends AdminCommand {
             page -> {
               listed += page.getJobsCount();
               rows.addAll(page.getJobsList());
+              recurrences.putAll(page.getRecurrencesMap());
               if (rows.size() >= TABLE_ROWS) {
                 printRows();
               }
@@ -118,8 +123,9 @@ final class ScheduleJobsCommand extends AdminCommand {
   }
 
   private void printRows() throws IOException {
-    JobOutput.table(rows).print(out());
+    JobOutput.table(rows, recurrences).print(out());
     rows.clear();
+    recurrences.clear();
     StandardOutput.check(out());
   }
 

@@ -13,7 +13,8 @@ import picocli.CommandLine.Command;
     description = "Make waiting jobs due now.",
     footer = {
       "",
-      JobChangeCommand.FOOTER + " In a paused schedule, the jobs run when it is resumed.",
+      JobChangeCommand.FOOTER
+          + " In a paused schedule, the jobs run when it is resumed. A recurring job gets one more run.",
       "",
       "Examples:",
       "  minikafka schedule run jobs.later order-17",

@@ -1,7 +1,9 @@
 package io.minikafka.console.schedule;
 
 import io.minikafka.admin.v1.FoundRecord;
+import io.minikafka.admin.v1.Recurrence;
 import io.minikafka.admin.v1.ScheduleServiceListJobsResponse;
+import io.minikafka.cli.schedule.JobOutput;
 import io.minikafka.console.records.ListAlerts;
 import io.minikafka.console.records.RecordCells;
 import io.minikafka.console.records.RecordQuery;
@@ -10,18 +12,22 @@ import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Tone;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /** Collects the responses of one listing. One thread. */
 final class FoundJobs {
   private final List<FoundRecord> jobs = new ArrayList<>();
+  private final Map<Long, Recurrence> recurrences = new HashMap<>();
   private ScheduleServiceListJobsResponse last =
       ScheduleServiceListJobsResponse.getDefaultInstance();
   private long endOffset = Long.MAX_VALUE;
 
   void add(ScheduleServiceListJobsResponse response) {
     jobs.addAll(response.getJobsList());
+    recurrences.putAll(response.getRecurrencesMap());
     endOffset = Math.min(endOffset, response.getEndOffset());
     last = response;
   }
@@ -71,9 +77,15 @@ final class FoundJobs {
     List<String> columns = search.columns();
     IntStream.range(0, columns.size())
         .forEach(i -> table.text(columns.get(i), job -> cells.column(job, i)));
-    return table
-        .text("Value", cells::value)
-        .minor()
-        .number("Due", job -> Cell.time(job.getTimestamp()));
+    table.text("Value", cells::value).minor();
+    if (!recurrences.isEmpty()) {
+      table.text("Repeats", this::repeats);
+    }
+    return table.number("Due", job -> Cell.time(job.getTimestamp()));
+  }
+
+  private Cell repeats(FoundRecord job) {
+    Recurrence recurrence = recurrences.get(job.getOffset());
+    return recurrence == null ? Cell.NONE : Cell.code(JobOutput.describe(recurrence));
   }
 }

@@ -10,6 +10,7 @@ import io.minikafka.admin.v1.RecordServiceSearchResponse;
 import io.minikafka.admin.v1.ScheduleServiceDescribeJobsRequest;
 import io.minikafka.admin.v1.ScheduleServiceGrpc;
 import io.minikafka.admin.v1.SearchOrder;
+import io.minikafka.cli.schedule.JobOutput;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.records.DueTime;
 import io.minikafka.console.records.JobStates;
@@ -81,6 +82,9 @@ record KeyState(Request request, ScheduledJobSearch query) {
       facts
           .add("Due", DueTime.cell(job.getVersion().getDueTimeMs()))
           .add("Content", Cell.text("Open the job").linkedTo(record));
+    }
+    if (job.hasRecurrence() && job.getState() == JobState.JOB_STATE_WAITING) {
+      facts.add("Repeats", Cell.code(JobOutput.describe(job.getRecurrence())));
     }
     if (job.hasCancelTime()) {
       facts.add("Cancelled", Cell.time(job.getCancelTime()));

@@ -2,6 +2,7 @@ package io.minikafka.console.schedule;
 
 import io.minikafka.admin.v1.FoundRecord;
 import io.minikafka.admin.v1.JobSelection;
+import io.minikafka.admin.v1.JobStatus;
 import io.minikafka.admin.v1.JobVersion;
 import io.minikafka.admin.v1.ScheduleServiceGrpc;
 import io.minikafka.cli.schedule.JobOutput;
@@ -60,6 +61,14 @@ record SingleJobAction(ScheduledJobAction change) {
                     .add("Key", cells.key(job))
                     .add("Due", Cell.time(job.getTimestamp()))
                     .add("Value", cells.value(job)));
+    JobStatus status = preview.before().getFirst();
+    if (status.hasRecurrence()) {
+      dialog.text(
+          "It repeats at %s. %s"
+              .formatted(
+                  JobOutput.describe(status.getRecurrence()),
+                  change == ScheduledJobAction.RUN ? "This adds one run." : "This ends all runs."));
+    }
     return change.warn(dialog, ScheduleViews.require(request));
   }
 

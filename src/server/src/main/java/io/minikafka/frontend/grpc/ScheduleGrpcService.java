@@ -16,14 +16,19 @@ import io.minikafka.admin.v1.ScheduleServiceListRequest;
 import io.minikafka.admin.v1.ScheduleServiceListResponse;
 import io.minikafka.admin.v1.ScheduleServicePauseRequest;
 import io.minikafka.admin.v1.ScheduleServicePauseResponse;
+import io.minikafka.admin.v1.ScheduleServiceRegisterJobsRequest;
+import io.minikafka.admin.v1.ScheduleServiceRegisterJobsResponse;
 import io.minikafka.admin.v1.ScheduleServiceResumeRequest;
 import io.minikafka.admin.v1.ScheduleServiceResumeResponse;
 import io.minikafka.admin.v1.ScheduleServiceRunJobsRequest;
 import io.minikafka.admin.v1.ScheduleServiceRunJobsResponse;
 import io.minikafka.broker.api.Feed;
+import io.minikafka.broker.append.Destination;
+import io.minikafka.broker.records.keys.KeyPlacement;
+import io.minikafka.broker.records.keys.TopicKeys;
 import io.minikafka.broker.schedule.ScheduleStatus;
+import io.minikafka.broker.schedule.ScheduledJobStatus;
 import io.minikafka.broker.schedule.admin.ScheduleAdministration;
-import io.minikafka.broker.schedule.admin.ScheduledJobStatus;
 import io.minikafka.frontend.grpc.call.Calls;
 import io.minikafka.frontend.grpc.call.ThrottledFeed;
 import io.minikafka.frontend.grpc.convert.ScheduleMessages;
@@ -37,6 +42,7 @@ import io.smallrye.common.annotation.Blocking;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.Function;
 
 /** Implements {@code minikafka.admin.v1.ScheduleService}. */
@@ -142,6 +148,35 @@ public class ScheduleGrpcService implements ScheduleService {
         .addAllJobs(ScheduleMessages.statuses(jobs))
         .setSchedule(TopicMessages.schedule(schedule))
         .build();
+  }
+
+  @Override
+  public Uni<ScheduleServiceRegisterJobsResponse> registerJobs(
+      ScheduleServiceRegisterJobsRequest request) {
+    return calls.ask(
+        (controls, caller) -> {
+          Access access = controls.security().access(caller);
+          var to =
+              new Destination(
+                  request.getTopic(),
+                  OptionalInt.empty(),
+                  KeyPlacement.always(TopicKeys.DEFAULT),
+                  request.getValidateOnly(),
+                  controls.security().quotas().produce());
+          return ScheduleMessages.recurringJobs(request)
+              .compose(jobs -> controls.schedules().registerJobs(caller, access, to, jobs));
+        },
+        field ->
+            switch (field) {
+              case "cron", "zone" -> "recurrence." + field;
+              case "id" -> "jobs.key";
+              case "value" -> "jobs.value";
+              default -> field;
+            },
+        runs ->
+            ScheduleServiceRegisterJobsResponse.newBuilder()
+                .addAllJobs(runs.stream().map(ScheduleMessages::version).toList())
+                .build());
   }
 
   @Override

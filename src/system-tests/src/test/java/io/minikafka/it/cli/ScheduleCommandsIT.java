@@ -60,6 +60,48 @@ class ScheduleCommandsIT {
   }
 
   @Test
+  void aRecurringJobIsRegisteredCopiedRunAndCancelled() throws Exception {
+    try (var rig = new CommandLineRig(dir)) {
+      rig.ok("topic", "create", "jobs");
+      for (String name : List.of("later", "piped", "resent")) {
+        rig.ok("topic", "create", name, "--config", "schedule.target.topic=jobs");
+      }
+      String file = Files.writeString(dir.resolve("job"), "x\n").toString();
+      List<String> produce = List.of("produce", "later", "--file", file, "--key", "a");
+      assertFails("--zone needs --cron", run(rig, produce, "--zone=UTC"));
+      assertFails("with --at", run(rig, produce, "--cron=@daily", "--at=+1d"));
+      assertFails("five fields", run(rig, produce, "--cron=0 0 6 * * *"));
+      assertFails("zone 'Berlin'", run(rig, produce, "--cron=@daily", "--zone=Berlin"));
+      assertEquals("", rig.ok("consume", "later"));
+      assertContains("next run", run(rig, produce, "--cron=@yearly", "--zone=Europe/Berlin").err());
+
+      String listed = dir.resolve("listed").toString();
+      Files.writeString(Path.of(listed), rig.ok("schedule", "jobs", "later", "--output", "json"));
+      rig.ok("produce", "piped", "--input", "json", "--file", listed);
+      rig.ok("search", "later", "--resend-to", "resent");
+      for (String name : List.of("later", "piped", "resent")) {
+        assertContains("@yearly (Europe/Berlin)", rig.ok("schedule", "jobs", name));
+        String before = rig.ok("schedule", "jobs", name, "a");
+        assertContains("repeats at @yearly", before);
+        rig.ok("schedule", "run", name, "a");
+        Poll.await(() -> rig.ok("schedule", "jobs", name, "a").equals(before));
+      }
+      assertEquals("x\nx\nx\n", rig.ok("consume", "jobs"));
+      assertFalse(rig.ok("consume", "jobs", "--output", "json").contains("cron"));
+      assertFails(
+          "list its jobs again", rig.run("produce", "piped", "--input", "json", "--file", listed));
+
+      rig.ok("schedule", "cancel", "later", "a");
+      assertContains("no longer repeats", rig.ok("schedule", "jobs", "later", "a"));
+    }
+  }
+
+  private static Launcher.Result run(CommandLineRig rig, List<String> command, String... options)
+      throws Exception {
+    return rig.run(Stream.concat(command.stream(), Stream.of(options)).toArray(String[]::new));
+  }
+
+  @Test
   void produceAndTopicCommandsCatchMistakes() throws Exception {
     try (var rig = new CommandLineRig(dir)) {
       rig.ok("topic", "create", "jobs");

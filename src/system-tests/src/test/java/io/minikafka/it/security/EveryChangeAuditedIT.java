@@ -166,6 +166,11 @@ public class EveryChangeAuditedIT {
     String job = "topic:'later' selection{keys:'%s'}".formatted(CONTENT);
     grpc("ScheduleService RunJobs", job, "schedule.run later ok jobs: 1");
     grpc("ScheduleService CancelJobs", job, "schedule.cancel later ok jobs: 1");
+    grpc(
+        "ScheduleService RegisterJobs",
+        "topic:'later' jobs{key:'%1$s' value:'%1$s'} recurrence{cron:'0 0 29 2 *'}"
+            .formatted(CONTENT),
+        "records.append later ok records: 1");
     grpc("ScheduleService Resume", "topic:'later'", "schedule.resume later ok");
   }
 

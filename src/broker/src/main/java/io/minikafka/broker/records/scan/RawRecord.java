@@ -155,6 +155,13 @@ public record RawRecord(
     return BatchCheck.version1(Bytes.of(out.flip()));
   }
 
+  /** Encodes a native entry for {@link #join}. The memory must be zeroed. */
+  public ByteBuffer toEntry(SegmentAllocator memory) {
+    ByteBuffer entry = memory.allocate(entryBytes()).asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
+    writeEntry(entry);
+    return entry.flip();
+  }
+
   /**
    * Joins native entries into one batch. It is not validated like a native producer's batch,
    * because Kafka allows any bytes in header names.

@@ -6,9 +6,13 @@ import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.broker.records.scan.RecordScan;
 import io.minikafka.broker.schedule.FinishedJobs;
+import io.minikafka.broker.schedule.JobLookup;
+import io.minikafka.broker.schedule.KeyHistory;
 import io.minikafka.broker.schedule.Position;
+import io.minikafka.broker.schedule.RecentWrites;
+import io.minikafka.broker.schedule.ScheduledJobStatus;
+import io.minikafka.broker.schedule.ScheduledJobStatus.State;
 import io.minikafka.broker.schedule.Schedules;
-import io.minikafka.broker.schedule.admin.ScheduledJobStatus.State;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.CheckedBatch;
@@ -26,7 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 
 /**
  * Cancels or runs the waiting jobs of a {@link JobLookup}, by appending a record for each key. The
@@ -52,7 +55,6 @@ final class JobChange {
   private final RecentWrites writes;
   private final JobLookup lookup;
   private final Action action;
-  private final Executor executor;
 
   /** The offsets of the jobs that the writes so far have dealt with. */
   private final Set<Long> handled = new HashSet<>();
@@ -68,18 +70,12 @@ final class JobChange {
   }
 
   JobChange(
-      Target schedule,
-      Schedules schedules,
-      RecentWrites writes,
-      JobLookup lookup,
-      Action action,
-      Executor executor) {
+      Target schedule, Schedules schedules, RecentWrites writes, JobLookup lookup, Action action) {
     this.schedule = schedule;
     this.schedules = schedules;
     this.writes = writes;
     this.lookup = lookup;
     this.action = action;
-    this.executor = executor;
   }
 
   /** The number of records that it has appended, also if it was refused later. */
@@ -106,31 +102,21 @@ final class JobChange {
     private long bytes;
     private boolean isFull;
 
-    @SuppressWarnings("MustBeClosedChecker") // The batches outlive this call.
     CompletableFuture<Result<List<ScheduledJobStatus>>> append(FinishedJobs finished) {
-      Arena arena = Arena.ofShared();
-      return schedule
-          .partition()
-          .appendExclusively(() ->
-              lookup.catchUp().thenApplyAsync(read -> prepare(read, finished, arena), executor))
-          .whenComplete((_, _) -> arena.close())
-          .thenApply(refused -> {
-            if (refused.isPresent()) {
-              return Result.refused(refused.get().refusal());
-            }
-            changedJobs += batches.size();
-            written.ifPresent(write -> writes.add(schedule.partition(), write));
-            return statuses.map(this::asBefore);
-          });
+      return lookup
+          .appendExclusively(arena -> prepare(finished, arena))
+          .thenApply(result ->
+              result.flatMap(_ -> {
+                changedJobs += batches.size();
+                written.ifPresent(write -> writes.add(schedule.partition(), write));
+                return statuses.map(this::asBefore);
+              }));
     }
 
-    private List<CheckedBatch> prepare(Result<Boolean> read, FinishedJobs finished, Arena arena) {
+    private Result<List<CheckedBatch>> prepare(FinishedJobs finished, Arena arena) {
       long nowMs = schedules.dueTimeMs();
-      statuses = read.flatMap(_ -> lookup.statuses(finished, job -> add(job, nowMs, arena)));
+      statuses = lookup.statuses(finished, job -> add(job, nowMs, arena));
       invalid.ifPresent(why -> statuses = Result.refused(why));
-      if (statuses instanceof Result.Refused<?>) {
-        batches.clear();
-      }
       if (!batches.isEmpty()) {
         // Other appends are held back, so the records get the next offsets.
         PartitionStore.Snapshot log = schedule.partition().snapshot();
@@ -143,7 +129,7 @@ final class JobChange {
                     changed.first(),
                     changed.last()));
       }
-      return batches;
+      return statuses.map(_ -> batches);
     }
 
     private void add(RecordScan.Current job, long nowMs, Arena arena) {

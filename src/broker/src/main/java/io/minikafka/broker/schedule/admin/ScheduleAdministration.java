@@ -7,13 +7,19 @@ import io.minikafka.Timers;
 import io.minikafka.audit.Audit;
 import io.minikafka.audit.AuditAction;
 import io.minikafka.broker.api.Feed;
+import io.minikafka.broker.append.Destination;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.records.RecordAccess;
 import io.minikafka.broker.records.resend.JobCopyRules;
 import io.minikafka.broker.records.resend.JobCopyRules.Original;
+import io.minikafka.broker.schedule.JobLookup;
+import io.minikafka.broker.schedule.JobSelection;
 import io.minikafka.broker.schedule.Position;
+import io.minikafka.broker.schedule.RecentWrites;
+import io.minikafka.broker.schedule.RecurringJob;
 import io.minikafka.broker.schedule.ScheduleStatus;
+import io.minikafka.broker.schedule.ScheduledJobStatus;
 import io.minikafka.broker.schedule.Schedules;
 import io.minikafka.broker.schedule.Window;
 import io.minikafka.caller.Caller;
@@ -44,6 +50,7 @@ public final class ScheduleAdministration {
   private final Schedules schedules;
   private final RecordAccess searches;
   private final Dependencies dependencies;
+  private final JobRegistration registration;
   private final RecentWrites writes = new RecentWrites();
 
   /**
@@ -62,6 +69,30 @@ public final class ScheduleAdministration {
     this.schedules = schedules;
     this.searches = searches;
     this.dependencies = dependencies;
+    this.registration = new JobRegistration(topics, schedules, dependencies.executor);
+  }
+
+  /** For applications, whose sends are not audited. */
+  public JobRegistration registration() {
+    return registration;
+  }
+
+  /** Like {@link JobRegistration#register}, and audited as an operator's append. */
+  public CompletableFuture<Result<List<Position>>> registerJobs(
+      Caller caller, Access access, Destination to, List<RecurringJob> jobs) {
+    return dependencies.audit.change(
+        caller,
+        AuditAction.RECORDS_APPEND,
+        to.topic(),
+        to.validateOnly(),
+        audited ->
+            registration
+                .register(caller, access, to, jobs)
+                .whenComplete((result, _) -> {
+                  if (result instanceof Result.Done<?> && !to.validateOnly()) {
+                    audited.applied(event -> event.detail("records", jobs.size()));
+                  }
+                }));
   }
 
   public List<ScheduleStatus> list(Access access) {
@@ -163,9 +194,7 @@ public final class ScheduleAdministration {
                 expected,
                 selection,
                 (schedule, lookup) -> {
-                  var change =
-                      new JobChange(
-                          schedule, schedules, writes, lookup, action, dependencies.executor);
+                  var change = new JobChange(schedule, schedules, writes, lookup, action);
                   return change.run().whenComplete((_, _) -> report(change, audited));
                 }));
   }

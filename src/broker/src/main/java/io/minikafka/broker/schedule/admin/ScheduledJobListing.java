@@ -10,9 +10,12 @@ import io.minikafka.broker.schedule.FinishedJobs;
 import io.minikafka.broker.schedule.Position;
 import io.minikafka.broker.schedule.Schedules;
 import io.minikafka.broker.schedule.Window;
+import io.minikafka.broker.schedule.cron.Recurrence;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -80,6 +83,7 @@ final class ScheduledJobListing extends SteppedFeed<ScheduledJobPage> {
     final List<Window.Job> jobs;
     final NavigableSet<Long> unread = new TreeSet<>();
     final NavigableMap<Position, RecordPreview> previews = new TreeMap<>();
+    final Map<Long, Recurrence> recurrences = new HashMap<>();
     int bytes;
 
     /** The jobs from this position on did not fit, and stay in the window. */
@@ -153,7 +157,7 @@ final class ScheduledJobListing extends SteppedFeed<ScheduledJobPage> {
     if (error.isPresent()) {
       response.complete(Result.refused(error.get()));
     } else if (dependencies.timers.nanoTime() - sentNanos > KEEP_ALIVE_NANOS) {
-      send(current, List.of(), response);
+      send(current, new Page(List.of()), response);
     } else {
       resume(response);
     }
@@ -198,7 +202,7 @@ final class ScheduledJobListing extends SteppedFeed<ScheduledJobPage> {
       from = window.first();
       pass = null;
     }
-    send(current, List.copyOf(next.previews.values()), response);
+    send(current, next, response);
   }
 
   /** The log has the jobs in another order, so an earlier one can push later ones off the page. */
@@ -207,23 +211,29 @@ final class ScheduledJobListing extends SteppedFeed<ScheduledJobPage> {
     if (position.isBefore(to.end)) {
       RecordPreview preview = matcher.preview(record);
       to.previews.put(position, preview);
+      Recurrence.of(record.raw()).ifPresent(found -> to.recurrences.put(record.offset(), found));
       to.bytes += preview.heapBytes();
     }
     while (to.bytes > PAGE_BYTES && to.previews.size() > 1) {
       var last = to.previews.pollLastEntry();
       to.bytes -= last.getValue().heapBytes();
       to.end = last.getKey();
+      to.recurrences.remove(to.end.offset());
     }
   }
 
   private void send(
-      Pass current,
-      List<RecordPreview> jobs,
-      CompletableFuture<Result<Optional<ScheduledJobPage>>> response) {
+      Pass current, Page jobs, CompletableFuture<Result<Optional<ScheduledJobPage>>> response) {
     sentNanos = dependencies.timers.nanoTime();
     boolean more = ended && !window.first().equals(Position.END);
     var sent =
-        new ScheduledJobPage(jobs, current.endOffset, more, transactionOpen, matcher.unevaluated());
+        new ScheduledJobPage(
+            List.copyOf(jobs.previews.values()),
+            jobs.recurrences,
+            current.endOffset,
+            more,
+            transactionOpen,
+            matcher.unevaluated());
     response.complete(Result.done(Optional.of(sent)));
   }
 }

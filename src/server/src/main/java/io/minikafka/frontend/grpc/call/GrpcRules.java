@@ -62,6 +62,7 @@ import io.minikafka.admin.v1.ScheduleServiceDescribeJobsRequest;
 import io.minikafka.admin.v1.ScheduleServiceListJobsRequest;
 import io.minikafka.admin.v1.ScheduleServiceListRequest;
 import io.minikafka.admin.v1.ScheduleServicePauseRequest;
+import io.minikafka.admin.v1.ScheduleServiceRegisterJobsRequest;
 import io.minikafka.admin.v1.ScheduleServiceResumeRequest;
 import io.minikafka.admin.v1.ScheduleServiceRunJobsRequest;
 import io.minikafka.admin.v1.SchemaSelector;
@@ -163,6 +164,7 @@ public record GrpcRules(Access access, ControlPlane controls) {
       case ScheduleServiceDescribeJobsRequest r -> access.check(READ, TOPIC, r.getTopic());
       case ScheduleServiceCancelJobsRequest r -> access.check(WRITE, TOPIC, r.getTopic());
       case ScheduleServiceRunJobsRequest r -> access.check(WRITE, TOPIC, r.getTopic());
+      case ScheduleServiceRegisterJobsRequest r -> access.check(WRITE, TOPIC, r.getTopic());
       case ScheduleServicePauseRequest r -> access.check(ALTER_CONFIGS, TOPIC, r.getTopic());
       case ScheduleServiceResumeRequest r -> access.check(ALTER_CONFIGS, TOPIC, r.getTopic());
       case SchemaServiceDescribeRequest r -> subject(r.getSubject());

@@ -2,18 +2,24 @@ package io.minikafka.frontend.grpc.convert;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Timestamps;
+import io.minikafka.admin.v1.AppendRecord;
 import io.minikafka.admin.v1.JobState;
 import io.minikafka.admin.v1.JobVersion;
 import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.admin.v1.ScheduleServiceListJobsRequest;
 import io.minikafka.admin.v1.ScheduleServiceListJobsResponse;
+import io.minikafka.admin.v1.ScheduleServiceRegisterJobsRequest;
+import io.minikafka.broker.records.scan.RawRecord;
+import io.minikafka.broker.schedule.JobSelection;
 import io.minikafka.broker.schedule.Position;
-import io.minikafka.broker.schedule.admin.JobSelection;
+import io.minikafka.broker.schedule.RecurringJob;
+import io.minikafka.broker.schedule.ScheduledJobStatus;
 import io.minikafka.broker.schedule.admin.ScheduledJobPage;
 import io.minikafka.broker.schedule.admin.ScheduledJobQuery;
-import io.minikafka.broker.schedule.admin.ScheduledJobStatus;
+import io.minikafka.broker.schedule.cron.Recurrence;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -51,8 +57,48 @@ public final class ScheduleMessages {
     return new Position(version.getDueTimeMs(), version.getOffset());
   }
 
+  public static JobVersion version(Position job) {
+    return JobVersion.newBuilder().setOffset(job.offset()).setDueTimeMs(job.dueMs()).build();
+  }
+
+  public static Result<List<RecurringJob>> recurringJobs(
+      ScheduleServiceRegisterJobsRequest request) {
+    io.minikafka.admin.v1.Recurrence wanted = request.getRecurrence();
+    return Recurrence.parse(
+            wanted.getCron(), wanted.hasZone() ? Optional.of(wanted.getZone()) : Optional.empty())
+        .flatMap(recurrence -> {
+          List<RecurringJob> jobs = new ArrayList<>();
+          for (AppendRecord message : request.getJobsList()) {
+            switch (recurringJob(message, recurrence)) {
+              case Result.Done<RecurringJob>(RecurringJob job) -> jobs.add(job);
+              case Result.Refused<RecurringJob>(Refusal why) -> {
+                return Result.refused(why);
+              }
+            }
+          }
+          return Result.done(jobs);
+        });
+  }
+
+  private static Result<RecurringJob> recurringJob(AppendRecord job, Recurrence recurrence) {
+    return RecurringJob.of(
+        job.getKey().asReadOnlyByteBuffer(),
+        job.hasValue() ? job.getValue().asReadOnlyByteBuffer() : null,
+        RawRecord.Headers.of(job.getHeadersList().stream().map(LogMessages::header).toList()),
+        recurrence);
+  }
+
+  private static io.minikafka.admin.v1.Recurrence recurrence(Recurrence recurrence) {
+    return io.minikafka.admin.v1.Recurrence.newBuilder()
+        .setCron(recurrence.expression())
+        .setZone(recurrence.zone())
+        .build();
+  }
+
   public static ScheduleServiceListJobsResponse page(ScheduledJobPage page) {
-    return ScheduleServiceListJobsResponse.newBuilder()
+    var response = ScheduleServiceListJobsResponse.newBuilder();
+    page.recurrences().forEach((offset, one) -> response.putRecurrences(offset, recurrence(one)));
+    return response
         .addAllJobs(page.jobs().stream().map(RecordMessages::record).toList())
         .setEndOffset(page.endOffset())
         .setMore(page.more())
@@ -69,10 +115,8 @@ public final class ScheduleMessages {
     var message =
         io.minikafka.admin.v1.JobStatus.newBuilder()
             .setState(JobState.valueOf("JOB_STATE_" + status.state().name()));
-    status
-        .job()
-        .ifPresent(
-            job -> message.getVersionBuilder().setOffset(job.offset()).setDueTimeMs(job.dueMs()));
+    status.job().map(ScheduleMessages::version).ifPresent(message::setVersion);
+    status.recurrence().map(ScheduleMessages::recurrence).ifPresent(message::setRecurrence);
     status.cancelledMs().ifPresent(ms -> message.setCancelTime(Timestamps.fromMillis(ms)));
     return message.build();
   }

@@ -42,6 +42,14 @@ class ScheduleFailoverIT {
           "produce later --key-separator : --at +1d --file %s --broker 127.0.0.1:%d"
               .formatted(jobs, leaderPort));
 
+      Path digest = Files.writeString(dir.resolve("digest"), "again\n");
+      admin("topic create digests");
+      admin("topic create digests.later --config schedule.target.topic=digests");
+      String register = "produce digests.later --key r --cron @yearly --file " + digest;
+      admin(register + " --broker 127.0.0.1:" + leaderPort);
+      admin("schedule pause digests.later");
+      admin("schedule run digests.later r");
+
       admin("schedule run later a");
       awaitDelivered("a");
       admin("schedule pause later");
@@ -57,6 +65,10 @@ class ScheduleFailoverIT {
       awaitDelivered("b");
       assertEquals("1\n2\n", delivered());
       assertTrue(admin("schedule jobs later c").contains("c was cancelled"));
+      // A replica starts, and must not replace the run that is overdue.
+      admin(register + " --broker 127.0.0.1:" + dataPort);
+      admin("schedule resume digests.later");
+      awaitDigests(1);
       admin("backup create " + archive);
     }
 
@@ -71,6 +83,9 @@ class ScheduleFailoverIT {
       admin("schedule resume later");
       awaitDelivered("d");
       assertEquals("1\n2\n4\n", delivered());
+      admin("schedule resume digests.later");
+      admin("schedule run digests.later r");
+      awaitDigests(2);
     }
   }
 
@@ -91,9 +106,20 @@ class ScheduleFailoverIT {
     Node.await(key, () -> admin("schedule jobs later " + key).contains(" was delivered"));
   }
 
+  private void awaitDigests(int runs) throws Exception {
+    String consume = "consume digests --broker 127.0.0.1:" + dataPort;
+    Node.await("its run", () -> run(consume).out().equals("again\n".repeat(runs)));
+    assertTrue(admin("schedule jobs digests.later r").contains("repeats at @yearly"));
+  }
+
   private void awaitPausedWithOverdueJobs() throws Exception {
     String late = "(?s)(?=.*\"cause\":\"paused\").*\"latenessSeconds\":[1-9].*";
-    Node.await("a late pause", () -> admin("schedule list --output json").matches(late));
+    Node.await(
+        "a late pause",
+        () ->
+            admin("schedule list --output json")
+                .lines()
+                .anyMatch(line -> !line.contains("digests") && line.matches(late)));
   }
 
   private String delivered() throws Exception {

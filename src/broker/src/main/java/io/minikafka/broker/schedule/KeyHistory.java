@@ -1,12 +1,11 @@
-package io.minikafka.broker.schedule.admin;
+package io.minikafka.broker.schedule;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.broker.records.scan.RecordScan;
-import io.minikafka.broker.schedule.FinishedJobs;
-import io.minikafka.broker.schedule.Position;
-import io.minikafka.broker.schedule.admin.ScheduledJobStatus.State;
+import io.minikafka.broker.schedule.ScheduledJobStatus.State;
+import io.minikafka.broker.schedule.cron.Recurrence;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -14,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Follows the records of one key, and derives the state of its newest job. One thread. */
-final class KeyHistory {
+public final class KeyHistory {
   /** Marks a cancellation that the broker has written, which it does only for a waiting job. */
   private static final ByteBuffer IN_TIME = UTF_8.encode("minikafka.cancelled-in-time");
 
@@ -23,12 +22,13 @@ final class KeyHistory {
 
   private long lastOffset = -1;
   private @Nullable Position job;
+  private Optional<Recurrence> recurrence = Optional.empty();
   private OptionalLong cancelledMs = OptionalLong.empty();
   private boolean cancelledInTime;
   private boolean inTransaction;
 
   /** The record that cancels a waiting job. */
-  static RawRecord cancellation(RawRecord job, long nowMs) {
+  public static RawRecord cancellation(RawRecord job, long nowMs) {
     return new RawRecord(nowMs, job.key(), null, headers -> headers.visit(IN_TIME, null));
   }
 
@@ -44,6 +44,7 @@ final class KeyHistory {
     }
     if (!record.isTombstone()) {
       job = new Position(record.timestamp(), record.offset());
+      recurrence = Recurrence.of(record.raw());
       cancelledMs = OptionalLong.empty();
     } else if (cancelledMs.isEmpty()) {
       long appendedMs = Math.max(0, record.appendTimeMs());
@@ -65,7 +66,8 @@ final class KeyHistory {
    *     not been read yet could seem delivered
    */
   ScheduledJobStatus status(FinishedJobs finished) {
-    return new ScheduledJobStatus(state(finished), Optional.ofNullable(job), cancelledMs);
+    return new ScheduledJobStatus(
+        state(finished), Optional.ofNullable(job), cancelledMs, recurrence);
   }
 
   private State state(FinishedJobs finished) {

@@ -1,15 +1,14 @@
-package io.minikafka.broker.schedule.admin;
+package io.minikafka.broker.schedule;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.records.scan.RecordScan;
-import io.minikafka.broker.schedule.FinishedJobs;
-import io.minikafka.broker.schedule.KeyHasher;
-import io.minikafka.broker.schedule.Position;
-import io.minikafka.broker.schedule.admin.ScheduledJobStatus.State;
+import io.minikafka.broker.schedule.ScheduledJobStatus.State;
+import io.minikafka.record.CheckedBatch;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,17 +23,20 @@ import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the states of selected jobs, by reading the records of their keys. Each call continues
  * where the last one ended, so only the first reads much. One call at a time.
  */
-final class JobLookup {
+public final class JobLookup {
   /** The heap for one selected job. */
-  static final int JOB_BYTES = 400;
+  public static final int JOB_BYTES = 600;
 
   /** Fewer records are read faster than a step can end before them and another begin. */
   private static final int MIN_SKIPPED_RECORDS = 100;
@@ -55,7 +57,7 @@ final class JobLookup {
 
   private long next;
 
-  JobLookup(
+  public JobLookup(
       Target schedule,
       RecentWrites writes,
       JobSelection selection,
@@ -69,8 +71,18 @@ final class JobLookup {
   }
 
   /** Call first. It finds the keys, and then catches up. */
-  CompletableFuture<Result<Boolean>> start() {
-    return CompletableFuture.supplyAsync(this::findKeys, executor)
+  public CompletableFuture<Result<Boolean>> start() {
+    return start(new TreeSet<>(), 0);
+  }
+
+  /**
+   * For a caller that knows the log below an offset. Of those records, a lookup of keys then reads
+   * only the {@code wanted} ones.
+   */
+  CompletableFuture<Result<Boolean>> start(NavigableSet<Long> wanted, long knownTo) {
+    next = knownTo;
+    return CompletableFuture.supplyAsync(
+            () -> findKeys().or(() -> scan.pick(wanted, this::apply)), executor)
         .thenCompose(error -> error.isPresent() ? refuse(error.get()) : catchUp());
   }
 
@@ -112,10 +124,44 @@ final class JobLookup {
   }
 
   /** Reads up to the present high watermark, in steps on the executor. */
-  CompletableFuture<Result<Boolean>> catchUp() {
+  public CompletableFuture<Result<Boolean>> catchUp() {
     var result = new CompletableFuture<Result<Boolean>>();
     readTo(schedule.partition().highWatermark(), result);
     return result;
+  }
+
+  /**
+   * Holds back the producers' appends, catches up, and appends the batches that {@code prepare}
+   * returns. They cannot overwrite a record that the lookup has not seen.
+   *
+   * @param prepare runs on the executor, and gets the memory for the batches
+   * @return completes when the batches are durable
+   */
+  @SuppressWarnings("MustBeClosedChecker") // The batches outlive this call.
+  public CompletableFuture<Result<Boolean>> appendExclusively(
+      Function<Arena, Result<List<CheckedBatch>>> prepare) {
+    Arena arena = Arena.ofShared();
+    var unprepared = new AtomicReference<@Nullable Refusal>();
+    Function<Result<Boolean>, List<CheckedBatch>> batches =
+        read ->
+            switch (read.flatMap(_ -> prepare.apply(arena))) {
+              case Result.Done<List<CheckedBatch>>(List<CheckedBatch> all) -> all;
+              case Result.Refused<List<CheckedBatch>>(Refusal why) -> {
+                unprepared.set(why);
+                yield List.of();
+              }
+            };
+    return schedule
+        .partition()
+        .appendExclusively(() -> catchUp().thenApplyAsync(batches, executor))
+        // Closing a shared arena stops every thread briefly, so a flush thread must not do it.
+        .whenCompleteAsync((_, _) -> arena.close(), executor)
+        .thenApply(refused ->
+            refused
+                .map(Refusal.Carrier::refusal)
+                .or(() -> Optional.ofNullable(unprepared.get()))
+                .map(Result::<Boolean>refused)
+                .orElse(Result.done(true)));
   }
 
   private void readTo(long end, CompletableFuture<Result<Boolean>> result) {
@@ -170,7 +216,7 @@ final class JobLookup {
    * @param finished from before the last {@link #catchUp}
    * @param onWaiting visits each waiting job once
    */
-  Result<List<ScheduledJobStatus>> statuses(
+  public Result<List<ScheduledJobStatus>> statuses(
       FinishedJobs finished, Consumer<RecordScan.Current> onWaiting) {
     List<ScheduledJobStatus> seen =
         IntStream.range(0, histories.size()).mapToObj(i -> status(i, finished)).toList();
@@ -205,7 +251,7 @@ final class JobLookup {
     if (selection instanceof JobSelection.Versions(List<Position> jobs, long _)
         && newest.job().filter(job -> !job.equals(jobs.get(index))).isPresent()) {
       return new ScheduledJobStatus(
-          State.REPLACED, Optional.of(jobs.get(index)), OptionalLong.empty());
+          State.REPLACED, Optional.of(jobs.get(index)), OptionalLong.empty(), Optional.empty());
     }
     return newest;
   }

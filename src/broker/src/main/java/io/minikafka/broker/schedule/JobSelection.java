@@ -1,6 +1,5 @@
-package io.minikafka.broker.schedule.admin;
+package io.minikafka.broker.schedule;
 
-import io.minikafka.broker.schedule.Position;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -1,6 +1,5 @@
-package io.minikafka.broker.schedule.admin;
+package io.minikafka.broker.schedule;
 
-import io.minikafka.broker.schedule.Position;
 import io.minikafka.partition.Partition;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -8,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers what {@link JobChange} has appended to the schedule that was changed last. A bulk
+ * Remembers what {@code JobChange} has appended to the schedule that was changed last. A bulk
  * change has a call for each page of a listing. Each call must read the records since that listing,
  * and would otherwise read those of all earlier pages. Thread-safe.
  *
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * with one of their keys, it changed a newer job. The lookup reads the record that first replaced
  * its version, because a producer wrote it, or a write that did change the version.
  */
-final class RecentWrites {
+public final class RecentWrites {
   private static final int MAX_WRITES = 512;
 
   private final Deque<Write> writes = new ArrayDeque<>();
@@ -28,13 +27,13 @@ final class RecentWrites {
    *
    * @param epoch the log's epoch; after a truncation, the offsets can have other records
    */
-  record Write(int epoch, long from, long to, Position first, Position last) {
+  public record Write(int epoch, long from, long to, Position first, Position last) {
     private boolean continues(Write earlier) {
       return epoch == earlier.epoch && from == earlier.to && earlier.last.isBefore(first);
     }
   }
 
-  synchronized void add(Partition changed, Write write) {
+  public synchronized void add(Partition changed, Write write) {
     if (changed != partition) {
       partition = changed;
       writes.clear();

@@ -1,0 +1,88 @@
+package io.minikafka.cli.produce;
+
+import com.google.protobuf.ByteString;
+import io.minikafka.TopicPartition;
+import io.minikafka.admin.v1.AppendRecord;
+import io.minikafka.admin.v1.JobVersion;
+import io.minikafka.admin.v1.ScheduleServiceRegisterJobsRequest;
+import io.minikafka.cli.command.AdminOption;
+import io.minikafka.client.Ack;
+import io.minikafka.client.Durability;
+import io.minikafka.client.ProducerRecord;
+import io.minikafka.client.SendCallback;
+import io.minikafka.record.Header;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Registers the records as recurring jobs, many in each call. One thread. */
+final class RecurringSink implements RecordSink {
+  private static final int BATCH_JOBS = 500;
+  private static final int BATCH_BYTES = 48 << 10;
+
+  private final ScheduleServiceRegisterJobsRequest.Builder batch;
+  private final AdminOption admin;
+  private final ProduceOutcome outcome;
+  private long batchBytes;
+  private Optional<Instant> nextRun = Optional.empty();
+
+  RecurringSink(
+      String topic, String cron, @Nullable String zone, AdminOption admin, ProduceOutcome outcome) {
+    this.batch = ScheduleServiceRegisterJobsRequest.newBuilder().setTopic(topic);
+    this.admin = admin;
+    this.outcome = outcome;
+    batch.getRecurrenceBuilder().setCron(cron);
+    if (zone != null) {
+      batch.getRecurrenceBuilder().setZone(zone);
+    }
+  }
+
+  @Override
+  public void accept(ProducerRecord record) throws IOException {
+    AppendRecord job = message(record);
+    if (batch.getJobsCount() == BATCH_JOBS || batchBytes + job.getSerializedSize() > BATCH_BYTES) {
+      flush();
+    }
+    batch.addJobs(job);
+    batchBytes += job.getSerializedSize();
+  }
+
+  private static AppendRecord message(ProducerRecord record) {
+    var job = AppendRecord.newBuilder();
+    record.key().map(ByteString::copyFrom).ifPresent(job::setKey);
+    record.value().map(ByteString::copyFrom).ifPresent(job::setValue);
+    for (Header header : record.headers()) {
+      var added = job.addHeadersBuilder().setKey(header.key());
+      header.value().ifPresent(value -> added.setValue(ByteString.copyFrom(value.toArray())));
+    }
+    return job.build();
+  }
+
+  @Override
+  public void flush() throws IOException {
+    if (batch.getJobsCount() == 0) {
+      return;
+    }
+    ScheduleServiceRegisterJobsRequest request = batch.build();
+    batch.clearJobs();
+    batchBytes = 0;
+    List<SendCallback> callbacks =
+        request.getJobsList().stream().map(job -> outcome.of(job.getValue().size())).toList();
+    List<JobVersion> runs = admin.schedules(stub -> stub.registerJobs(request)).getJobsList();
+    var partition = new TopicPartition(request.getTopic(), 0);
+    for (int i = 0; i < runs.size(); i++) {
+      long offset = runs.get(i).getOffset();
+      long dueMs = runs.get(i).getDueTimeMs();
+      var ack = new Ack(partition, offset, dueMs, dueMs, Durability.FLUSHED, offset + 1);
+      callbacks.get(i).acknowledged(ack);
+      nextRun = Optional.of(Instant.ofEpochMilli(dueMs));
+    }
+  }
+
+  /** That of the last job that was registered. */
+  Optional<Instant> nextRun() {
+    return nextRun;
+  }
+}
