@@ -123,8 +123,12 @@ public final class Checks {
 
   /** Refuses a feature whose stored data would close the way back to the previous release. */
   public static Optional<Refused> queueFormat(GroupTable table, String feature) {
-    return FormatVersion.check(feature, FormatVersion.QUEUES, table.formatVersion)
-        .map(Refused::new);
+    return table.hasQueueFormat()
+        ? Optional.empty()
+        : refuse(
+            BrokerError.NOT_POSSIBLE,
+            "%s needs data format %d, which release 0.12.0 cannot open; run 'minikafka upgrade finalize' first"
+                .formatted(feature, FormatVersion.QUEUES));
   }
 
   /** Answers the request if there is something against it. */
