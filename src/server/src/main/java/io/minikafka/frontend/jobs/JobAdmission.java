@@ -4,16 +4,20 @@ import io.minikafka.broker.HttpUse;
 import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.frontend.http.JobPaths;
 import io.minikafka.net.http.HttpSettings;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.function.IntConsumer;
 
 /**
  * Measures the requests for jobs, and keeps them from the connections that probes need. A standby
  * also limits their number. Its limit is above those of {@link JobPlaces}, so that the leader
- * decides which request yields.
+ * decides which request yields. A standby with a lower limit than its leader decides in the same
+ * way, but ends only requests whose bodies are incomplete.
  */
 public final class JobAdmission {
   /** After the host check, and before a standby forwards the request. */
@@ -24,12 +28,12 @@ public final class JobAdmission {
 
   private final BrokerAccess broker;
   private final JobObserver observer;
-  private final Semaphore places;
+  private final JobPlaces places;
 
   public JobAdmission(BrokerAccess broker, HttpSettings settings, JobObserver observer) {
     this.broker = broker;
     this.observer = observer;
-    this.places = new Semaphore(settings.maxConnections() * 3 / 4);
+    this.places = new JobPlaces(settings.maxConnections() * 3 / 4, 0);
   }
 
   public void install(Router router) {
@@ -47,13 +51,48 @@ public final class JobAdmission {
     boolean hasRoom = broker.http().map(HttpUse::hasRoomForStream).orElse(true);
     if (hasRoom && broker.state() instanceof BrokerAccess.State.Serving) {
       routing.next();
-    } else if (hasRoom && places.tryAcquire()) {
-      routing.addEndHandler(_ -> places.release());
+    } else if (hasRoom && takePlace(routing, route)) {
       routing.next();
     } else {
-      measure(routing, route);
-      JobPaths.refuse(routing, 429, JobPlaces.FULL);
+      refuse(routing, route, JobPlaces.FULL);
     }
+  }
+
+  /** Only the leader can check a login, so the credentials stand for the user. */
+  private boolean takePlace(RoutingContext routing, Optional<JobRoute> route) {
+    HttpServerRequest request = routing.request();
+    Context loop = Vertx.currentContext();
+    var place = places.new Place(step -> loop.runOnContext(_ -> run(step, routing, route)));
+    boolean sends = route.filter(one -> one == JobRoute.SEND || one == JobRoute.BATCH).isPresent();
+    try {
+      place.take(
+          sends ? JobPlaces.Priority.SENDER : JobPlaces.Priority.RECEIPT,
+          Objects.requireNonNullElse(request.getHeader("authorization"), ""),
+          route.map(one -> one.rawTopic(routing.normalizedPath())).orElse(""));
+    } catch (JobError _) {
+      return false;
+    }
+    routing.addEndHandler(_ -> place.leave());
+    if (route.filter(JobRoute::readsBody).isPresent() && !request.isEnded()) {
+      place.awaitBody();
+      request.end().onComplete(_ -> place.stopWaiting());
+    }
+    return true;
+  }
+
+  private void run(Runnable step, RoutingContext routing, Optional<JobRoute> route) {
+    try {
+      step.run();
+    } catch (JobError e) {
+      if (!routing.response().headWritten() && !routing.response().closed()) {
+        refuse(routing, route, String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  private void refuse(RoutingContext routing, Optional<JobRoute> route, String message) {
+    measure(routing, route);
+    JobPaths.refuse(routing, 429, message);
   }
 
   private void measure(RoutingContext routing, Optional<JobRoute> route) {

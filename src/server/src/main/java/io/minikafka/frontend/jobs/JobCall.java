@@ -38,6 +38,7 @@ final class JobCall extends HttpCall<JobError> {
   private static final AtomicLong LAST_NUMBER = new AtomicLong(Long.MIN_VALUE / 2);
 
   private final JobRoute route;
+  private final JobPlaces.Place place;
 
   // Set before the handler runs.
   private @Nullable Parameters parameters;
@@ -46,12 +47,15 @@ final class JobCall extends HttpCall<JobError> {
 
   private boolean continued;
 
-  JobCall(BrokerAccess broker, RoutingContext routing, JobRoute route) {
+  JobCall(BrokerAccess broker, RoutingContext routing, JobRoute route, JobPlaces places) {
     super(broker, routing, PROTOCOL, JobError.class);
     this.route = route;
+    this.place = places.new Place(task -> later(() -> step(task)));
   }
 
   void start(Consumer<JobCall> handler) {
+    onEnd(place::leave);
+    place.startLogin();
     // The end handlers report a lost connection, which Vert.x would otherwise log.
     request().exceptionHandler(_ -> {}).pause();
     begin(() -> admit(handler));
@@ -88,6 +92,19 @@ final class JobCall extends HttpCall<JobError> {
 
   JobRoute route() {
     return route;
+  }
+
+  JobPlaces.Place place() {
+    return place;
+  }
+
+  /**
+   * Takes a place, or refuses the call. Check its rights first, because it may end another request.
+   * Unknown topics count as one, so that invented names get no more places.
+   */
+  void takePlace(JobPlaces.Priority priority, String topic) {
+    place.take(
+        priority, caller().principal(), data().topics().topic(topic).isPresent() ? topic : "");
   }
 
   /** Returns the part of the path that the route's template calls {@code {name}}. */

@@ -47,6 +47,12 @@ enum JobRoute {
     return FormEncoding.decodeSegment(segments(path).get(index));
   }
 
+  /** Returns the path's topic without decoding it, or an empty string if the route has none. */
+  String rawTopic(String path) {
+    int index = template.indexOf("{topic}");
+    return index < 0 ? "" : segments(path).get(index);
+  }
+
   private static List<String> segments(String path) {
     return List.of(path.split("/", -1));
   }

@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.joining;
 
 import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.frontend.http.JobPaths;
-import io.minikafka.frontend.jobs.JobPlaces.Priority;
 import io.minikafka.group.share.Acknowledgement.Action;
 import io.minikafka.net.http.CallMemory;
 import io.minikafka.net.http.HttpSettings;
@@ -68,9 +67,7 @@ public final class JobRoutes {
 
   private void serve(RoutingContext routing, Optional<JobRoute> route) {
     if (route.isPresent()) {
-      var call = new JobCall(broker, routing, route.get());
-      JobPlaces.Place place = places.enter(call);
-      call.start(_ -> handle(call, place));
+      new JobCall(broker, routing, route.get(), places).start(this::handle);
     } else {
       String known =
           Arrays.stream(JobRoute.values()).map(JobRoute::template).collect(joining(", "));
@@ -78,20 +75,12 @@ public final class JobRoutes {
     }
   }
 
-  private void handle(JobCall call, JobPlaces.Place place) {
-    place.take(
-        switch (call.route()) {
-          case SEND, BATCH, JOBS -> Priority.SENDER;
-          // An autoscaler needs the counts most during a flood of jobs.
-          case NEXT, COUNTS -> Priority.WORKER;
-          case WORK -> WorkHandler.maySettle(call) ? Priority.RECEIPT : Priority.WORKER;
-          case ACCEPT, RELEASE, REJECT, RENEW, RETURN -> Priority.RECEIPT;
-        });
+  private void handle(JobCall call) {
     switch (call.route()) {
       case SEND -> send.sendOne(call);
       case BATCH -> send.sendBatch(call);
-      case NEXT -> work.next(call, place);
-      case WORK -> work.work(call, place);
+      case NEXT -> work.next(call);
+      case WORK -> work.work(call);
       case ACCEPT -> ReceiptHandler.handle(call, Action.FINISH);
       case RELEASE -> ReceiptHandler.handle(call, Action.RELEASE);
       case REJECT -> ReceiptHandler.handle(call, Action.REJECT);

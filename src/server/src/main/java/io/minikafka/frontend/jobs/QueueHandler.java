@@ -32,12 +32,15 @@ final class QueueHandler {
   static void describe(JobCall call) {
     String group = call.variable("group");
     call.authorize(Operation.DESCRIBE, GROUP, group);
+    // An autoscaler needs the counts most during a flood of jobs.
+    call.takePlace(JobPlaces.Priority.WORKER, "");
     respond(call, call.administration().describe(call.caller(), group), QueueHandler::status);
   }
 
   static void listJobs(JobCall call) {
     String group = call.variable("group");
     call.authorize(Operation.READ, GROUP, group);
+    call.takePlace(JobPlaces.Priority.SENDER, "");
     Parameters given = call.parameters();
     if (given.text("key").filter(String::isEmpty).isPresent()) {
       throw JobError.badRequest("The parameter 'key' must not be empty");

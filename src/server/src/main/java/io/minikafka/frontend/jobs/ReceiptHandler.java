@@ -41,6 +41,7 @@ final class ReceiptHandler {
                         .formatted(JobHeaders.RECEIPT)));
     String topic = authorize(call, receipt);
     long delayMs = call.parameters().duration("delay", MAX_DELAY).orElse(Duration.ZERO).toMillis();
+    call.takePlace(JobPlaces.Priority.RECEIPT, topic);
     Consumer<String> settle =
         error -> settle(call, topic, new Settlement(receipt, action, error, delayMs));
     if (call.route().readsBody()) {
@@ -66,7 +67,12 @@ final class ReceiptHandler {
   private static CompletableFuture<String> readText(JobCall call) {
     var text = new CompletableFuture<String>();
     Buffer start = Buffer.buffer();
-    Runnable complete = () -> text.complete(start.toString(UTF_8));
+    Runnable complete =
+        () -> {
+          call.place().stopWaiting();
+          text.complete(start.toString(UTF_8));
+        };
+    call.place().awaitBody();
     Vertx vertx = call.loop().owner();
     long timer = vertx.setTimer(TEXT_TIMEOUT_MS, _ -> complete.run());
     call.onEnd(() -> vertx.cancelTimer(timer));

@@ -117,6 +117,7 @@ final class RequestBody {
       // With the reservation, the spool may still be reading into the buffer.
       releaseAfter(state == State.RESERVED ? diskIo : CompletableFuture.completedFuture(null));
     });
+    call.place().awaitBody();
     call.request().handler(chunk -> call.step(() -> receive(chunk)));
     call.request().endHandler(_ -> call.step(this::reserve));
     call.resumeBody();
@@ -186,6 +187,7 @@ final class RequestBody {
     if (length >= 0 && receivedBytes != length) {
       throw JobError.badRequest("The body's length differs from Content-Length");
     }
+    call.place().stopWaiting();
     resume();
     Runnable onGranted =
         () -> {

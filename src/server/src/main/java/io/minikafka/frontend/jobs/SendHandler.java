@@ -57,6 +57,7 @@ final class SendHandler {
     boolean isNull = isNull(parameters);
     var body =
         new RequestBody(call, JobsReader.MAX_VALUE_BYTES, BatchMarker.BYTES + head.entryBytes());
+    call.takePlace(JobPlaces.Priority.SENDER, topic.name());
     body.read(
         bodyTimeoutMs,
         value -> {
@@ -75,6 +76,7 @@ final class SendHandler {
   void sendBatch(JobCall call) {
     Topic topic = begin(call, DEFAULT_KEYS).topic();
     var body = new RequestBody(call, JobsReader.MAX_BODY_BYTES, 0);
+    call.takePlace(JobPlaces.Priority.SENDER, topic.name());
     body.read(
         bodyTimeoutMs,
         json -> place(call, topic, JobsReader.jobs(json, at -> timestamp(topic, at)), body));

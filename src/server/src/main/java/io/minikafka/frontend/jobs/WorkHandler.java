@@ -10,6 +10,7 @@ import io.minikafka.broker.jobs.JobRequest;
 import io.minikafka.broker.jobs.Jobs;
 import io.minikafka.broker.jobs.Settlement;
 import io.minikafka.broker.records.scan.RawRecord;
+import io.minikafka.frontend.jobs.JobPlaces.Priority;
 import io.minikafka.net.http.CallMemory;
 import io.minikafka.net.http.OpenCalls;
 import io.minikafka.record.RecordView;
@@ -48,29 +49,31 @@ final class WorkHandler {
         new Semaphore((int) (memory.maxJobResponseBytes() / ResponseWriter.LARGE_PART_BYTES));
   }
 
-  void next(JobCall call, JobPlaces.Place place) {
+  void next(JobCall call) {
     authorize(call);
+    call.takePlace(Priority.WORKER, call.variable("topic"));
     var request =
         request(call, List.of(), 1, waitMs(call), one -> JobHeaders.ofRecord(RawRecord.of(one)));
-    var _ = take(call, place, request, jobs -> sendValue(call, jobs));
+    var _ = take(call, request, jobs -> sendValue(call, jobs));
   }
 
   /** Whether the body of {@code work} can be more than an empty object. */
-  static boolean maySettle(JobCall call) {
+  private static boolean maySettle(JobCall call) {
     return call.bodyLength() < 0 || call.bodyLength() > "{}".length();
   }
 
-  void work(JobCall call, JobPlaces.Place place) {
+  void work(JobCall call) {
     authorize(call);
     int max = call.parameters().text("max").map(WorkHandler::parseMax).orElse(1);
     long waitMs = waitMs(call);
     var body = new RequestBody(call, JobsReader.MAX_BODY_BYTES, 0);
+    call.takePlace(maySettle(call) ? Priority.RECEIPT : Priority.WORKER, call.variable("topic"));
     Consumer<List<Settlement>> proceed =
         settlements -> {
           // A quota must not keep a worker from finishing its jobs.
           int allowed = !settlements.isEmpty() && isOverQuota(call) ? 0 : max;
           var request = request(call, settlements, allowed, waitMs, JobsJson.Head::of);
-          var ended = take(call, place, request, jobs -> sendJson(call, jobs));
+          var ended = take(call, request, jobs -> sendJson(call, jobs));
           // The reservation covers the error texts until their fsync, also after a disconnect.
           body.releaseAfter(
               settlements.isEmpty() ? CompletableFuture.completedFuture(null) : ended);
@@ -85,7 +88,7 @@ final class WorkHandler {
         json -> {
           List<Settlement> settlements = JobsReader.settlements(json);
           if (settlements.isEmpty()) {
-            place.take(JobPlaces.Priority.WORKER);
+            call.takePlace(Priority.WORKER, call.variable("topic"));
           }
           // The login may have ended while the body arrived.
           authorize(call);
@@ -108,18 +111,18 @@ final class WorkHandler {
    * @return a future that completes when the broker has ended the request
    */
   private <H> CompletableFuture<?> take(
-      JobCall call, JobPlaces.Place place, JobRequest<H> request, Consumer<Jobs<H>> send) {
+      JobCall call, JobRequest<H> request, Consumer<Jobs<H>> send) {
     boolean onlyTakes = request.settlements().isEmpty() && request.maxJobs() > 0;
     if (onlyTakes) {
       checkQuota(call);
     }
-    boolean isTurnedAway = onlyTakes && request.waitMs() > 0 && !startWaiting(call, place);
+    boolean isTurnedAway = onlyTakes && request.waitMs() > 0 && !startWaiting(call);
     var ended = new CompletableFuture<Void>();
     call.work(
         isTurnedAway ? request.withoutWait() : request,
         reply -> {
           ended.complete(null);
-          place.stopWaiting();
+          call.place().stopWaiting();
           // A call that has ended has abandoned its request, and so gets no jobs.
           call.step(() -> onReply(call, reply, isTurnedAway, send));
         });
@@ -152,8 +155,8 @@ final class WorkHandler {
     return call.parameters().duration("wait", MAX_WAIT).orElse(DEFAULT_WAIT).toMillis();
   }
 
-  private static boolean startWaiting(JobCall call, JobPlaces.Place place) {
-    if (!place.startWaiting(call.variable("group"))) {
+  private static boolean startWaiting(JobCall call) {
+    if (!call.place().awaitJob(call.variable("group"))) {
       return false;
     }
     OpenCalls.of(call.request())

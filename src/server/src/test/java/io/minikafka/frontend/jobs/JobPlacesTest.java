@@ -20,10 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * With 16 connections, there are 8 places. Six requests may wait, and two waits never yield to a
- * send.
- */
+/** With 16 connections, there are 8 places. Six requests may wait. */
 class JobPlacesTest {
   private static final String SEND = "/v1/topics/jobs/records";
 
@@ -51,7 +48,7 @@ class JobPlacesTest {
   }
 
   @Test
-  void slowSendersLeaveSomeWaitsAndAReceiptEndsOneOfThose() throws Exception {
+  void slowSendersGetOnlyHalfOfThePlacesFromWaits() throws Exception {
     server.post(SEND, "job");
     var job = worker.take();
     var next =
@@ -63,14 +60,20 @@ class JobPlacesTest {
       sockets.add(
           server.open("POST " + SEND + " HTTP/1.1\r\nHost: h\r\nContent-Length: 1\r\n\r\n"));
     }
-    awaitRefusals("send", 1);
-    awaitRefusals("next", 1 + 4);
+    awaitRefusals("send", 3);
+    awaitRefusals("next", 1 + 2);
 
     assertEquals(204, worker.settle(job, "accept"));
-    awaitRefusals("next", 1 + 4 + 1);
-    assertEquals(200, server.post("/v1/topics/idle/records", "job").statusCode());
     assertEquals(
-        List.of(200, 429, 429, 429, 429, 429, 429),
+        200,
+        server
+            .post(
+                "/v1/topics/idle/batch",
+                "{\"jobs\":[%s]}"
+                    .formatted(String.join(",", Collections.nCopies(4, "{\"value\":\"\"}"))))
+            .statusCode());
+    assertEquals(
+        List.of(200, 200, 200, 200, 429, 429, 429),
         waits.stream().map(CompletableFuture::join).map(one -> one.statusCode()).sorted().toList());
   }
 

@@ -12,6 +12,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -43,6 +44,7 @@ final class JobServer implements BrokerAccess, AutoCloseable {
   /** Runs on the event loop, when the head of a response is written. */
   volatile Runnable onHead = () -> {};
 
+  private volatile boolean isStandby;
   private final EmbeddedBroker broker;
   private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
   private final HttpClient client =
@@ -65,6 +67,7 @@ final class JobServer implements BrokerAccess, AutoCloseable {
                   onHead.run();
                 })
         .install(router);
+    router.route().order(-95).handler(this::forward);
     new JobRoutes(this, settings, new CallMemory(4 << 20), InstantSource.system()).install(router);
     port =
         vertx
@@ -78,6 +81,23 @@ final class JobServer implements BrokerAccess, AutoCloseable {
             .toCompletableFuture()
             .join()
             .actualPort();
+  }
+
+  /** From now on, a fake leader responds to each request with 204 once it has the body. */
+  void standBy() {
+    unavailable = Optional.of(new State.Unavailable(Why.NOT_LEADER, "This broker stands by"));
+    isStandby = true;
+  }
+
+  private void forward(RoutingContext routing) {
+    if (!isStandby) {
+      routing.next();
+      return;
+    }
+    if (routing.request().headers().contains("expect")) {
+      routing.response().writeContinue();
+    }
+    routing.request().endHandler(_ -> routing.response().setStatusCode(204).end());
   }
 
   /** Headers are pairs of a name and a value. */

@@ -101,6 +101,16 @@ class EveryMisbehaviourIT {
                 crowd -> cells.add(dynamicTest(name, () -> check(name, crowd, rounds(mistake)))));
       }
     }
+    for (String user : List.of(SmallSecureBroker.FAULTY, SmallSecureBroker.STRANGER)) {
+      new JobClients(broker)
+          .lateBodies(user)
+          .forEach((route, crowd) -> {
+            String name = "frontend.jobs LATE_BODIES %s %s".formatted(route, user);
+            if (selected.matcher(name).find()) {
+              cells.add(dynamicTest(name, () -> check(name, crowd, 2)));
+            }
+          });
+    }
     return cells;
   }
 

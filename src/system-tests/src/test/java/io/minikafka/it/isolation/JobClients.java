@@ -5,6 +5,7 @@ import static io.minikafka.it.isolation.SmallSecureBroker.EMPTY;
 import static io.minikafka.it.isolation.SmallSecureBroker.HEALTHY;
 import static io.minikafka.it.isolation.SmallSecureBroker.LARGE;
 import static io.minikafka.it.isolation.SmallSecureBroker.LARGE_BYTES;
+import static io.minikafka.it.isolation.SmallSecureBroker.STRANGER;
 import static io.minikafka.it.isolation.SmallSecureBroker.UPLOADS;
 import static io.minikafka.security.TestAcls.PASSWORD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -16,6 +17,7 @@ import java.net.Socket;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +38,7 @@ final class JobClients extends HttpClients {
   private static final Pattern RECEIPT = Pattern.compile("\"receipt\":(\"[^\"]+\")");
 
   private final AtomicInteger faultyRequests = new AtomicInteger();
+  private String receipt = "";
 
   JobClients(SmallSecureBroker broker) {
     super(broker);
@@ -138,6 +141,71 @@ final class JobClients extends HttpClients {
       case LEAKED_CONNECTIONS -> leakedConnections();
       case UNACKNOWLEDGED_WORK -> Crowd.of(SLOW, this::hoard);
     };
+  }
+
+  /**
+   * Returns more clients than there are places, whose bodies never come. Each route with a body has
+   * its own crowd, and the routes without one share a crowd.
+   *
+   * @param user one with or without rights
+   */
+  Map<String, Crowd> lateBodies(String user) {
+    Map<String, Crowd> crowds = new LinkedHashMap<>();
+    String queue = "POST /v1/groups/late/topics/" + EMPTY;
+    String receipt = "POST /v1/receipts/RECEIPT/";
+    for (List<String> routes :
+        List.of(
+            List.of("POST /v1/topics/" + EMPTY + "/records"),
+            List.of("POST /v1/topics/" + EMPTY + "/batch"),
+            List.of(queue + "/work"),
+            List.of(receipt + "release"),
+            List.of(receipt + "reject"),
+            List.of(
+                queue + "/next",
+                receipt + "accept",
+                receipt + "renew",
+                receipt + "return",
+                "GET /v1/groups/late",
+                "GET /v1/groups/late/jobs"))) {
+      String name = routes.size() > 1 ? "others" : routes.getFirst().replaceAll(".*/", "");
+      Crowd.Behaviour behaviour =
+          client -> withholdBody(client, user, routes.get(client.number % routes.size()));
+      crowds.put(name, Crowd.of(MANY, behaviour).orElseThrow());
+    }
+    return crowds;
+  }
+
+  private void withholdBody(Crowd.Client client, String user, String route) throws Exception {
+    String headers =
+        "Authorization: " + SmallSecureBroker.basic(user, PASSWORD) + "\r\nExpect: 100-continue";
+    byte[] request = request(route.replace("RECEIPT", receipt()), headers, "late");
+    Socket socket = open(client);
+    socket.getOutputStream().write(request, 0, request.length - "late".length());
+    String response = readResponse(socket);
+    boolean isAdmitted = response.startsWith("HTTP/1.1 100");
+    assertFalse(
+        isAdmitted
+            && user.equals(STRANGER)
+            && route.matches(".*/(records|batch|work|release|reject)"),
+        route);
+    if (isAdmitted || response.startsWith("HTTP/1.1 403")) {
+      client.confirm();
+    }
+    client.settle();
+    if (isAdmitted) {
+      readResponse(socket);
+    }
+  }
+
+  /** Returns the receipt of a job that has nothing to do with the healthy applications. */
+  private synchronized String receipt() throws IOException, InterruptedException {
+    if (receipt.isEmpty()) {
+      try (HttpClient http = broker.httpClient().build()) {
+        var job = expect(200, http, healthy("groups/late/topics/" + BACKLOG + "/next", ""));
+        receipt = job.headers().firstValue("Minikafka-Receipt").orElseThrow();
+      }
+    }
+    return receipt;
   }
 
   private void hoard(Crowd.Client client) throws IOException {

@@ -38,6 +38,9 @@ final class SmallSecureBroker {
   static final String HEALTHY = "healthy";
   static final String FAULTY = "faulty";
 
+  /** Can log in, but has no rights. */
+  static final String STRANGER = "stranger";
+
   /** Has records of {@link #LARGE_BYTES}. */
   static final String LARGE = "large";
 
@@ -57,6 +60,7 @@ final class SmallSecureBroker {
       users:
         - {name: healthy, passwordFile: password, groups: [apps]}
         - {name: faulty, passwordFile: password, groups: [apps]}
+        - {name: stranger, passwordFile: password}
       acls:
         - {principal: "Group:apps", cluster: true, operations: [describe]}
         - {principal: "Group:apps", topic: "*", operations: all}
