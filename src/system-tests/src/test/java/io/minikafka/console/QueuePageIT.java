@@ -203,9 +203,9 @@ class QueuePageIT extends SecuredConsole {
   @Test
   @Slow
   void longRedriveWaitsForTheWorkersAndSendsAllJobsBack() throws Exception {
-    createQueue("hooks", 500);
-    for (int from = 500; from < 12_000; from += 500) {
-      addJobs("hooks", from, from + 500);
+    createQueue("hooks", 100);
+    for (int from = 100; from < 12_000; from += 100) {
+      addJobs("hooks", from, from + 100);
     }
     BatchWorker.Http broker = (path, body) -> post(path, body).body();
     BatchWorker.run(broker, "hooks", 12_000, offset -> offset % 2 == 0 ? "reject" : "accept");
