@@ -31,6 +31,11 @@ conda_environment() {
 
 install_conda() { conda_environment conda "$@"; }
 
+# The newest Python, as the command newest-python.
+install_newest() {
+  conda_environment newest "$@" && mkdir -p "$tools/bin" && ln -sf ../newest/bin/python3 "$tools/bin/newest-python"
+}
+
 # Conda packages with a Python of their own, which stays off the PATH.
 install_lint() {
   conda_environment lint "$@" && mkdir -p "$tools/bin" || return
@@ -41,7 +46,7 @@ install_npm() {
   npm install --prefix "$tools/npm" --no-audit --no-fund --loglevel=error "$@"
 }
 
-for registry in debian unpacked conda lint npm; do
+for registry in debian unpacked conda newest lint npm; do
   packages=$(awk -v registry="$registry" '$1 == registry { printf "%s ", $2 }' .ci/tools.txt)
   # shellcheck disable=SC2086 # one word per package
   [ -z "$packages" ] || "install_$registry" $packages \

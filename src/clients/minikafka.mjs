@@ -1,21 +1,23 @@
-// A client for minikafka's job queues. It needs Node.js 26 and nothing else: copy it into your project.
+// A client for minikafka's job queues. It needs Node.js 26 and nothing else: install it, or copy this file.
 //
 //   const queue = new Queue("http://localhost:8080", "mails");
 //   await queue.send({ to: "ada" }, { key: "order-17" });
-//   await queue.work("mailers", async (job) => sendMail(job.json()), { concurrency: 64 });
+//   await queue.work(async (job) => sendMail(job.json()), { concurrency: 64 });
 //
 // The manual is docs/develop/http.md, and the protocol is docs/reference/jobs-openapi.yaml.
 
+import { AsyncLocalStorage } from "node:async_hooks";
 import http from "node:http";
 import https from "node:https";
 import { setTimeout as sleep } from "node:timers/promises";
-import { inspect } from "node:util";
+import { inspect, types } from "node:util";
 import { getHeapStatistics } from "node:v8";
 
 // The broker's limits for one request.
 const MAX_JOBS = 500;
 const MAX_BYTES = 1024 * 1024;
 const MAX_ERROR_CHARS = 1024;
+const MAX_SNOOZE_MS = 24 * 3_600_000;
 
 /** A URL that has never responded is probably wrong, so it gets little time. */
 const FIRST_CONTACT_MS = 5_000;
@@ -27,6 +29,16 @@ const SILENCE_MS = 15_000;
 const POLL = "2s";
 /** A longer Retry-After would delay a worker's stop. */
 const MAX_PAUSE_MS = 2_000;
+/** A longer delay would overflow a timer, which then fires at once. */
+const MAX_TIMER_MS = 2 ** 31 - 1;
+
+/** @typedef {number | string} Duration Milliseconds, or text such as "30s" and "1h30m". */
+
+/** @typedef {string | Uint8Array | null} HeaderValue */
+
+/** @typedef {{partition: number, offset: number}} Position */
+
+/** @typedef {{waiting: number, running: number, retrying: number, failed: number}} Counts */
 
 /**
  * @typedef {object} QueueOptions
@@ -36,22 +48,54 @@ const MAX_PAUSE_MS = 2_000;
  * @property {string | Buffer} [ca] The certificates to trust, as PEM text.
  * @property {string | Buffer} [cert] A client certificate, as PEM text.
  * @property {string | Buffer} [key] The private key of `cert`, as PEM text.
- * @property {(error: unknown, job?: Job) => void} [onError] Learns of failed jobs, lost locks and retries. The default prints them.
- *
- * @typedef {object} SendOptions
- * @property {string | Uint8Array} [key] Jobs with the same key are stored in the order of their calls.
- * @property {Record<string, string | Uint8Array | null>} [headers]
- * @property {Date | string} [at] The due time in a schedule: a date, or a delay such as "+1d".
- *
- * @typedef {object} WorkOptions
- * @property {number} [concurrency] How many jobs run at once. The default is 1.
- * @property {AbortSignal} [signal] Stops the worker, as SIGTERM and SIGINT do.
- * @property {number} [graceMs] How long running jobs can take after a stop. The default of 8 s fits into `docker stop`.
- *
- * @typedef {{partition: number, offset: number}} Position
+ * @property {(error: unknown, job?: Job) => unknown} [onError] Learns of failed jobs, lost locks and retries. The default prints them.
  */
 
-/** A topic of jobs. It needs no closing, because idle connections do not keep the process alive. */
+/**
+ * @typedef {object} JobOptions
+ * @property {string | Uint8Array} [key] Jobs with the same key are stored in the order of their calls.
+ * @property {Record<string, HeaderValue> | Iterable<readonly [string, HeaderValue]>} [headers] An object, a Map or a Headers.
+ * @property {Date | string} [at] The due time in a schedule: a date, or a delay such as "+1d".
+ */
+
+/**
+ * @typedef {object} WaitOptions
+ * @property {Duration} [timeout] Ends the wait and the retries. A request in flight can still store the job.
+ * @property {AbortSignal} [signal] Does the same when it aborts.
+ */
+
+/** @typedef {JobOptions & WaitOptions} SendOptions */
+
+/**
+ * @typedef {object} WorkOptions
+ * @property {number} [concurrency] How many jobs run at once. The default is 1.
+ * @property {Duration} [timeout] When a job's signal aborts, and its attempt fails. The default is "30m", and Infinity turns it off.
+ * @property {AbortSignal} [signal] Stops the worker, as SIGTERM and SIGINT do.
+ * @property {number} [graceMs] How long running jobs can take after a stop. The default of 8 s fits into `docker stop`.
+ */
+
+const OPTIONS = {
+  Queue: ["user", "password", "token", "ca", "cert", "key", "onError"],
+  send: ["key", "headers", "at", "timeout", "signal"],
+  cancel: ["timeout", "signal"],
+  work: ["concurrency", "timeout", "signal", "graceMs"],
+  "Job.of": ["key", "headers", "attempt"],
+};
+
+/** Our names for the options of other queues. */
+const OUR_NAMES = new Map([
+  ["delay", "'at'"],
+  ["runAt", "'at'"],
+  ["jobId", "'id'"],
+  ["attempts", "the group's config share.delivery.count.limit"],
+  ["backoff", "the group's config share.retry.backoff.ms"],
+]);
+
+/**
+ * A topic of jobs. It needs no closing, because idle connections do not keep the process alive.
+ *
+ * @template [T=any] The type of the jobs' values.
+ */
 export class Queue {
   #connection;
   #topic;
@@ -63,60 +107,96 @@ export class Queue {
    * @param {QueueOptions} [options]
    */
   constructor(url, topic, options = {}) {
+    checkOptions("Queue", options);
     this.#connection = new Connection([url].flat(), options);
-    this.#topic = pathSegment("topic", topic);
-    this.#sender = new Sender(this.#connection, `/v1/topics/${this.#topic}/batch`);
+    this.#topic = topic;
+    this.#sender = new Sender(this.#connection, `/v1/topics/${pathSegment("topic", topic)}/batch`);
   }
 
   /**
    * Stores a job, and resolves when it is fsynced. Concurrent calls share requests.
    * A retry after a lost response can store the job twice.
    *
-   * @param {unknown} value A string is sent as text, bytes as they are, and anything else as JSON.
+   * @param {T} value A string is sent as text, bytes as they are, and anything else as JSON.
    * @param {SendOptions} [options]
    * @returns {Promise<Position>}
    */
   send(value, options = {}) {
-    return this.#sender.add(() => encodeJob(serialize(value), options));
+    return this.#sender.add(options, () => {
+      checkOptions("send", options);
+      return encodeJob(serialize(value), options);
+    });
   }
 
   /**
    * Cancels the job with this key in a schedule.
    *
    * @param {string | Uint8Array} key
+   * @param {WaitOptions} [options]
    * @returns {Promise<Position>}
    */
-  cancel(key) {
-    // With `at`, an ordinary topic refuses the request instead of storing an empty job.
-    return this.#sender.add(() => encodeJob(null, { key: key ?? fail("cancel needs the job's key"), at: "now" }));
+  cancel(key, options = {}) {
+    return this.#sender.add(options, () => {
+      checkOptions("cancel", options);
+      // With `at`, an ordinary topic refuses the request instead of storing an empty job.
+      return encodeJob(null, { key: key ?? fail("cancel needs the job's key"), at: "now" });
+    });
   }
 
   /**
-   * Runs the group's jobs until SIGTERM, SIGINT or `signal`. A job is done when its handler returns.
-   * If the handler throws, the job is retried later, unless the error is a {@link Reject}.
+   * Counts a group's jobs in this topic. It retries for 5 s.
+   *
+   * @param {string} [group] The default is the topic's name.
+   * @returns {Promise<Counts>}
+   */
+  async counts(group = this.#topic) {
+    const path = `/v1/groups/${pathSegment("group", group)}`;
+    const retries = new Retries(this.#connection, FIRST_CONTACT_MS);
+    let reply;
+    while ((reply = await this.#connection.request(path)).status !== 200) await retries.wait(reply);
+    if (!Object.hasOwn(reply.body.topics, this.#topic)) {
+      throw new QueueError(`Group '${group}' has not worked on topic '${this.#topic}'`);
+    }
+    const { waiting, running, retrying, failed } = reply.body.topics[this.#topic];
+    return { waiting, running, retrying, failed };
+  }
+
+  /**
+   * Runs jobs until SIGTERM, SIGINT or `signal`, in the group that has the topic's name. A job is done when
+   * its handler returns, and the promises that it returned have resolved. If the handler throws, the job is
+   * retried later, unless the error is a {@link Reject} or a {@link Snooze}.
    * Locks are renewed on the event loop, so a handler must leave long computations to another thread.
    *
-   * @param {string} group The workers of a group share the jobs.
-   * @param {(job: Job) => unknown} handler
+   * @overload
+   * @param {(job: Job<T>) => unknown} handler
    * @param {WorkOptions} [options]
    * @returns {Promise<void>} Rejects if the broker refuses the worker, as for a wrong password or topic.
    */
-  async work(group, handler, { concurrency = 1, signal, graceMs = 8_000 } = {}) {
-    if (typeof handler !== "function") fail("The handler must be a function");
-    if (!Number.isInteger(concurrency) || concurrency < 1) fail("concurrency must be a positive integer");
-    if (!(graceMs >= 0)) fail("graceMs must not be negative");
-    const path = `/v1/groups/${pathSegment("group", group)}/topics/${this.#topic}/work`;
-    if (signal?.aborted) return;
+  /**
+   * Runs the jobs in another group. Each group gets every job, and its workers share them.
+   *
+   * @overload
+   * @param {string} group
+   * @param {(job: Job<T>) => unknown} handler
+   * @param {WorkOptions} [options]
+   * @returns {Promise<void>}
+   */
+  /** @param {any[]} args */
+  async work(...args) {
+    const [group, handler, options = {}] = typeof args[0] === "function" ? [this.#topic, ...args] : args;
+    checkOptions("work", options);
+    const path = `/v1/groups/${pathSegment("group", group)}/topics/${pathSegment("topic", this.#topic)}/work`;
+    const worker = new Worker(this.#connection, path, handler, options);
+    if (options.signal?.aborted) return;
 
-    const worker = new Worker(this.#connection, path, handler, concurrency, graceMs);
     const stop = () => worker.stop();
-    signal?.addEventListener("abort", stop);
+    options.signal?.addEventListener("abort", stop);
     Shutdown.add(worker);
     try {
       await worker.run();
     } finally {
       Shutdown.remove(worker);
-      signal?.removeEventListener("abort", stop);
+      options.signal?.removeEventListener("abort", stop);
     }
   }
 }
@@ -129,7 +209,11 @@ export class Queue {
 /** @type {(job: Job, reason: Error) => void} */
 let abortJob;
 
-/** One attempt at a job. A key or header is a Buffer only if it is not UTF-8. */
+/**
+ * One attempt at a job. A key or header is a Buffer only if it is not UTF-8.
+ *
+ * @template [T=any] The type of its value.
+ */
 export class Job {
   #wire;
   /** @type {AbortController | undefined} */
@@ -137,6 +221,20 @@ export class Job {
 
   static {
     abortJob = (job, reason) => (job.#controller ??= new AbortController()).abort(reason);
+  }
+
+  /**
+   * Builds a job for a handler's unit test.
+   *
+   * @template T
+   * @param {T} value
+   * @param {Pick<JobOptions, "key" | "headers"> & {attempt?: number}} [options]
+   * @returns {Job<T>}
+   */
+  static of(value, options = {}) {
+    checkOptions("Job.of", options);
+    const content = JSON.parse(encodeJob(serialize(value), options).json);
+    return new Job({ ...content, partition: 0, offset: 0, attempt: options.attempt ?? 1, timestamp: Date.now() });
   }
 
   /** @param {WireJob} wire */
@@ -159,7 +257,11 @@ export class Job {
     return Object.fromEntries((this.#wire.headers ?? []).map((h) => [h.key ?? h.keyBase64, decodeField(h.value, h.valueBase64)]));
   }
 
-  /** Aborts when this worker no longer holds the job, so that another may run it. */
+  /**
+   * Aborts when the handler should stop: the job has timed out, or this worker no longer holds it.
+   *
+   * @returns {AbortSignal}
+   */
   get signal() {
     return (this.#controller ??= new AbortController()).signal;
   }
@@ -174,6 +276,7 @@ export class Job {
     return this.#wire.value ?? this.bytes().toString();
   }
 
+  /** @returns {T} */
   json() {
     return JSON.parse(this.text());
   }
@@ -182,6 +285,19 @@ export class Job {
 /** A handler throws this to fail its job without another attempt. */
 export class Reject extends Error {
   name = "Reject";
+}
+
+/** A handler throws this to run its job again later. That uses no attempt. */
+export class Snooze extends Error {
+  name = "Snooze";
+
+  /** @param {Duration} delay At most 24 hours. */
+  constructor(delay) {
+    super(`Run again after ${inspect(delay)}`);
+    /** @readonly */
+    this.delayMs = Math.ceil(milliseconds("A snooze", delay));
+    if (this.delayMs > MAX_SNOOZE_MS) fail("A snooze can last at most 24 hours");
+  }
 }
 
 /** A refusal by the broker, or a failure to reach it. */
@@ -201,10 +317,60 @@ export class QueueError extends Error {
 
 // Sending
 
-/**
- * @typedef {{json: string, bytes: number, key: string}} EncodedJob
- * @typedef {EncodedJob & {resolve: (position: Position) => void, reject: (error: unknown) => void}} Send
- */
+/** @typedef {{json: string, bytes: number, key: string}} EncodedJob */
+
+/** A job, and the caller that waits until it is stored. */
+class Send {
+  /** A job whose caller has stopped waiting is not retried. */
+  isSettled = false;
+  #resolve;
+  #reject;
+  /** @type {(() => void) | undefined} */
+  #onSettled;
+
+  /**
+   * @param {EncodedJob} job
+   * @param {(position: Position) => void} resolve
+   * @param {(error: unknown) => void} reject
+   */
+  constructor({ json, bytes, key }, resolve, reject) {
+    this.json = json;
+    this.bytes = bytes;
+    this.key = key;
+    this.#resolve = resolve;
+    this.#reject = reject;
+  }
+
+  /** @param {WaitOptions} options */
+  limitWait({ signal, timeout }) {
+    const timeoutMs = Math.min(timeoutMilliseconds(timeout ?? Infinity), MAX_TIMER_MS);
+    signal?.throwIfAborted();
+    const onAbort = () => this.reject(signal?.reason);
+    signal?.addEventListener("abort", onAbort);
+    const timer = setTimeout(() => this.reject(new QueueError("The send has timed out; the job may still be stored")), timeoutMs);
+    this.#onSettled = () => {
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", onAbort);
+    };
+  }
+
+  /** @param {Position} position */
+  resolve(position) {
+    this.#settle();
+    this.#resolve(position);
+  }
+
+  /** @param {unknown} error */
+  reject(error) {
+    this.#settle();
+    this.#reject(error);
+  }
+
+  #settle() {
+    this.isSettled = true;
+    this.#onSettled?.();
+  }
+}
 
 /**
  * Sends jobs in batches: those that arrive while requests are in flight share the next one. Two
@@ -215,6 +381,19 @@ class Sender {
   /** What a waiting job costs beside its text. */
   static #OVERHEAD_BYTES = 500;
   static #MAX_HELD_BYTES = getHeapStatistics().heap_size_limit / 8;
+  /** How long batches stay small after one was too large for the link or a proxy. */
+  static #SMALL_BATCHES_MS = 600_000;
+
+  /** @type {Set<Sender>} Those that hold jobs. An exit cannot wait for them, so it reports them. */
+  static #busy = new Set();
+  static #isExiting = false;
+
+  static {
+    process.once("exit", () => {
+      Sender.#isExiting = true;
+      for (const sender of Sender.#busy) sender.#reportExit();
+    });
+  }
 
   #connection;
   #path;
@@ -222,8 +401,10 @@ class Sender {
   #waiting = [];
   /** @type {Set<string>} */
   #keysInFlight = new Set();
-  #requests = 0;
+  /** @type {Set<Send[]>} */
+  #batchesInFlight = new Set();
   #heldBytes = 0;
+  #batchLimit = { bytes: MAX_BYTES, until: 0 };
   #flushSoon = coalesce(() => this.#flush());
 
   /**
@@ -236,43 +417,64 @@ class Sender {
   }
 
   /**
+   * @param {WaitOptions} wait
    * @param {() => EncodedJob} encode Its exception rejects the result.
    * @returns {Promise<Position>}
    */
-  add(encode) {
+  add(wait, encode) {
     return new Promise((resolve, reject) => {
       if (this.#heldBytes > Sender.#MAX_HELD_BYTES) {
         throw new QueueError("Unsent jobs fill an eighth of the heap; await earlier sends first");
       }
-      const { json, bytes, key } = encode();
-      this.#heldBytes += bytes + Sender.#OVERHEAD_BYTES;
-      this.#waiting.push({ json, bytes, key, resolve, reject });
+      const job = new Send(encode(), resolve, reject);
+      if (wait.signal != null || wait.timeout != null) job.limitWait(wait);
+      if (this.#heldBytes === 0) Sender.#busy.add(this);
+      this.#heldBytes += job.bytes + Sender.#OVERHEAD_BYTES;
+      this.#waiting.push(job);
       this.#flushSoon();
+      if (Sender.#isExiting) this.#reportExit();
     });
   }
 
+  #reportExit() {
+    if ([this.#waiting, ...this.#batchesInFlight].flat().every((job) => job.isSettled)) return;
+    this.#connection.report(new QueueError("The process exits, so some jobs may not be stored; await each send"));
+  }
+
   #flush() {
-    while (this.#requests < 2) {
-      const batch = this.#nextBatch();
+    while (this.#batchesInFlight.size < 2) {
+      const batch = this.#waiting.splice(0, this.#countNextBatch());
       if (batch.length === 0) return;
       void this.#send(batch);
     }
   }
 
-  #nextBatch() {
+  #countNextBatch() {
+    const count = this.#countFitting(this.#waiting);
+    const blocked = this.#waiting.findIndex((job, i) => i === count || this.#keysInFlight.has(job.key));
+    return blocked < 0 ? count : blocked;
+  }
+
+  /**
+   * Returns how many of the first jobs fit into one request.
+   *
+   * @param {Send[]} jobs
+   */
+  #countFitting(jobs) {
+    const maxBytes = performance.now() < this.#batchLimit.until ? this.#batchLimit.bytes : MAX_BYTES;
     let count = 0;
     let bytes = 0;
-    for (const job of this.#waiting) {
+    for (const job of jobs) {
       bytes += job.bytes + 1;
-      if (count === MAX_JOBS || (count > 0 && bytes > MAX_BYTES) || this.#keysInFlight.has(job.key)) break;
+      if (count === MAX_JOBS || (count > 0 && bytes > maxBytes)) break;
       count++;
     }
-    return this.#waiting.splice(0, count);
+    return count;
   }
 
   /** @param {Send[]} batch */
   async #send(batch) {
-    this.#requests++;
+    this.#batchesInFlight.add(batch);
     for (const { key } of batch) if (key) this.#keysInFlight.add(key);
     try {
       await this.#store(batch);
@@ -284,13 +486,14 @@ class Sender {
     }
     this.#forget(batch);
     for (const { key } of batch) this.#keysInFlight.delete(key);
-    this.#requests--;
+    this.#batchesInFlight.delete(batch);
     this.#flushSoon();
   }
 
   /** @param {Send[]} jobs */
   #forget(jobs) {
     for (const { bytes } of jobs) this.#heldBytes -= bytes + Sender.#OVERHEAD_BYTES;
+    if (this.#heldBytes === 0) Sender.#busy.delete(this);
   }
 
   /**
@@ -300,8 +503,14 @@ class Sender {
    */
   async #store(jobs) {
     const retries = new Retries(this.#connection, SEND_RETRY_MS);
-    while (jobs.length > 0) {
-      const reply = await this.#connection.post(this.#path, `{"jobs":[${jobs.map((job) => job.json).join()}]}`);
+    while ((jobs = jobs.filter((job) => !job.isSettled)).length > 0) {
+      const fitting = this.#countFitting(jobs);
+      if (fitting < jobs.length) {
+        await this.#store(jobs.splice(0, fitting));
+        continue;
+      }
+      const body = `{"jobs":[${jobs.map((job) => job.json).join()}]}`;
+      const reply = await this.#connection.request(this.#path, body);
       // A 503 can have stored the jobs of some partitions.
       jobs = jobs.filter((job, i) => {
         const result = reply.body?.jobs?.[i];
@@ -310,15 +519,23 @@ class Sender {
         return false;
       });
       if (jobs.length === 0) return;
-      if (![400, 409, 413].includes(reply.status)) {
+      if (jobs.length > 1 && isTooLarge(reply)) {
+        this.#halveBatches(jobs);
+      } else if (reply.status !== 413 && !(reply.isOwn && [400, 409].includes(reply.status))) {
         await retries.wait(reply);
       } else if (jobs.length === 1) {
         return jobs[0].reject(errorOf(reply));
       } else {
-        // Nothing was stored. Halving finds the bad jobs, and also fits a proxy's lower limit.
+        // Nothing was stored. Halving finds the bad jobs.
         await this.#store(jobs.splice(0, jobs.length >> 1));
       }
     }
+  }
+
+  /** @param {Send[]} refused */
+  #halveBatches(refused) {
+    const bytes = refused.reduce((sum, job) => sum + job.bytes + 1, 0);
+    this.#batchLimit = { bytes: bytes / 2, until: performance.now() + Sender.#SMALL_BATCHES_MS };
   }
 }
 
@@ -327,26 +544,61 @@ function serialize(value) {
   if (typeof value === "string") return value;
   if (ArrayBuffer.isView(value)) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
   if (value instanceof ArrayBuffer) return new Uint8Array(value);
-  return (value !== null && JSON.stringify(value)) || fail(`A job needs a value, not ${inspect(value)}`);
+  const json = (value !== null && JSON.stringify(value)) || fail(`A job needs a value, not ${inspect(value)}`);
+  checkJson(value);
+  return json;
+}
+
+/**
+ * Refuses what JSON.stringify turns into `{}` or `null`. A replacer would slow every send.
+ *
+ * @param {any} original It has no cycles.
+ */
+function checkJson(original) {
+  const value = typeof original?.toJSON === "function" ? original.toJSON() : original;
+  if (typeof value === "number" ? !Number.isFinite(value) : value === null && original instanceof Date) {
+    fail(`JSON cannot hold ${original}`);
+  }
+  if (typeof value !== "object" || value === null) return;
+  if (Array.isArray(value)) return value.forEach(checkJson);
+  if (typeof value.then === "function") fail("JSON cannot hold a promise; is an await missing?");
+  const members = Object.values(value);
+  const hidesContent = members.length === 0 ? kindOf(value) !== "Object" : value instanceof Map || value instanceof Set;
+  if (hidesContent && !types.isBoxedPrimitive(value)) fail(`JSON cannot hold this ${kindOf(value)}; convert it first`);
+  members.forEach(checkJson);
 }
 
 /**
  * @param {string | Uint8Array | null} value
- * @param {SendOptions} options
+ * @param {JobOptions} options
  * @returns {EncodedJob}
  */
 function encodeJob(value, { key, headers, at }) {
   let json = `{${encodeField("value", value)}`;
   if (key != null) json += `,${encodeField("key", key)}`;
-  if (at != null) json += `,"at":${JSON.stringify(at instanceof Date ? at.toISOString() : at)}`;
-  if (headers != null) {
-    const pairs = Object.entries(headers).map(([k, v]) => `{${encodeField("key", k)},${encodeField("value", v)}}`);
-    json += `,"headers":[${pairs.join()}]`;
-  }
+  if (at != null) json += `,"at":${encodeTime(at)}`;
+  if (headers != null) json += `,"headers":${encodeHeaders(headers)}`;
   json += "}";
   // Text and bytes can be the same key.
   const text = key instanceof Uint8Array ? Buffer.from(key).toString() : key;
   return { json, bytes: Buffer.byteLength(json), key: text == null ? "" : `=${text}` };
+}
+
+/** @param {Date | string} at The broker refuses text that has no zone. */
+function encodeTime(at) {
+  const json = JSON.stringify(at);
+  return json?.startsWith('"') ? json : fail(`at must be a Date or text such as "+1d", not ${inspect(at)}`);
+}
+
+/** @param {NonNullable<JobOptions["headers"]>} headers */
+function encodeHeaders(headers) {
+  const isIterable = typeof headers === "object" && Symbol.iterator in headers;
+  if (!isIterable && kindOf(headers) !== "Object") fail("headers must be an object, a Map or a Headers");
+  const pairs = Array.from(isIterable ? headers : Object.entries(headers), (pair) => {
+    if (!Array.isArray(pair)) fail("Each header needs a name and a value");
+    return `{${encodeField("key", pair[0])},${encodeField("value", pair[1])}}`;
+  });
+  return `[${pairs.join()}]`;
 }
 
 /**
@@ -369,7 +621,19 @@ function decodeField(text, base64) {
 
 // Working
 
-/** @typedef {{action: "accept" | "release" | "reject" | "return" | "renew", receipt: string, job: Job, error?: string}} Update */
+/**
+ * @typedef {object} Run A job in a worker.
+ * @property {Job} job
+ * @property {string} receipt
+ * @property {boolean} isHeld False once the job has an outcome, or its lock is gone.
+ * @property {number} lockMs The lock's first duration.
+ * @property {number} lockedAt When the lock was taken or last renewed.
+ * @property {"none" | "pending" | "refused"} renewal
+ * @property {number} deadline When it times out.
+ * @property {QueueError} [timeoutError] Set when it has timed out.
+ */
+
+/** @typedef {{action: "accept" | "release" | "reject" | "return" | "renew", run: Run, error?: string, delayMs?: number}} Update */
 
 /**
  * Runs one call of `work`. Each of its `concurrency` slots goes through these states:
@@ -380,22 +644,31 @@ function decodeField(text, base64) {
  * the first could not fill. Both ask only for free slots, so every job starts when it arrives.
  */
 class Worker {
+  /** How often locks and timeouts are checked. One timer for all jobs costs less than one for each. */
+  static #TICK_MS = 100;
+  /** How long a handler gets to stop after its job was aborted. */
+  static #ABORT_MS = 10_000;
+
   #connection;
   #path;
   #handler;
   #concurrency;
+  #timeoutMs;
   #graceMs;
   #retries;
+  /** Each job starts from the context of `work`, so none sees what another has stored. */
+  #inNewContext = AsyncLocalStorage.snapshot();
 
   #requested = 0;
-  /** Includes the handlers whose locks are gone. */
-  #running = 0;
-  /** @type {Map<string, Job>} The running jobs that this worker holds, by receipt. */
-  #held = new Map();
-  /** @type {Update[]} */
-  #finished = [];
+  /** @type {Set<Run>} Includes the handlers whose locks are gone. */
+  #running = new Set();
   /** @type {Update[]} */
   #renewals = [];
+  /** @type {Update[]} */
+  #finished = [];
+  /** @type {Update[]} They go last and alone, so that their refusal cannot lose a finished job. */
+  #handedBack = [];
+  #maxUpdates = MAX_JOBS;
   #settling = false;
   #polling = false;
 
@@ -403,7 +676,7 @@ class Worker {
   #state = "working";
   #lockMs = Infinity;
   /** @type {NodeJS.Timeout | undefined} */
-  #renewTimer;
+  #tickTimer;
   /** @type {NodeJS.Timeout | undefined} */
   #graceTimer;
   /** @type {unknown} */
@@ -417,14 +690,18 @@ class Worker {
    * @param {Connection} connection
    * @param {string} path
    * @param {(job: Job) => unknown} handler
-   * @param {number} concurrency
-   * @param {number} graceMs
+   * @param {WorkOptions} options
    */
-  constructor(connection, path, handler, concurrency, graceMs) {
+  constructor(connection, path, handler, { concurrency = 1, timeout = "30m", graceMs = 8_000 }) {
+    if (typeof handler !== "function") fail("The handler must be a function");
+    if (types.isGeneratorFunction(handler)) fail(NO_GENERATOR);
+    if (!Number.isInteger(concurrency) || concurrency < 1) fail("concurrency must be a positive integer");
+    if (!(graceMs >= 0)) fail("graceMs must not be negative");
     this.#connection = connection;
     this.#path = path;
     this.#handler = handler;
     this.#concurrency = concurrency;
+    this.#timeoutMs = timeoutMilliseconds(timeout);
     this.#graceMs = graceMs;
     this.#retries = new Retries(connection, Infinity);
   }
@@ -432,7 +709,7 @@ class Worker {
   async run() {
     this.#step();
     await this.#done.promise;
-    clearInterval(this.#renewTimer);
+    clearTimeout(this.#tickTimer);
     clearTimeout(this.#graceTimer);
     if (this.#refusal) throw this.#refusal;
   }
@@ -441,36 +718,42 @@ class Worker {
   stop() {
     if (this.#state !== "working") return;
     this.#state = "stopping";
-    // A longer timeout would overflow, and fire at once.
-    this.#graceTimer = setTimeout(() => this.#handBack(), Math.min(this.#graceMs, 2 ** 31 - 1));
+    this.#graceTimer = setTimeout(() => this.#handBack(), Math.min(this.#graceMs, MAX_TIMER_MS));
     this.#stepSoon();
   }
 
+  /** The snooze lets the handler stop, and keeps a job that hangs from coming first after each restart. */
   #handBack() {
     this.#state = "overdue";
-    for (const [receipt, job] of this.#held) {
-      this.#finish({ action: "return", receipt, job });
-      abortJob(job, new QueueError("The worker has stopped, and has handed the job back"));
+    for (const run of this.#running) {
+      if (run.isHeld) this.#handedBack.push({ action: "return", run, delayMs: Worker.#ABORT_MS });
+      run.isHeld = false;
+      abortJob(run.job, new QueueError("The worker has stopped, and has handed the job back"));
     }
     this.#stepSoon();
   }
 
   #step() {
     if (!this.#settling) {
-      const renewals = this.#renewals.splice(0, MAX_JOBS).filter(({ receipt }) => this.#held.has(receipt));
-      const updates = renewals.concat(this.#finished.splice(0, MAX_JOBS - renewals.length));
+      const updates = this.#nextUpdates();
       if (updates.length > 0) void this.#settle(updates);
-      else if (this.#renewals.length > 0) this.#stepSoon();
     }
     if (!this.#polling && this.#freeSlots() > 0) void this.#poll();
 
-    const isBusy = this.#settling || this.#polling || this.#held.size > 0;
-    if (this.#state !== "working" && !isBusy) this.#done.resolve();
+    if (this.#state === "working" || this.#settling || this.#polling) return;
+    if (!this.#running.values().some((run) => run.isHeld)) this.#done.resolve();
+  }
+
+  #nextUpdates() {
+    this.#renewals = this.#renewals.filter(({ run }) => run.isHeld);
+    const renewals = this.#renewals.splice(0, this.#maxUpdates);
+    const updates = renewals.concat(this.#finished.splice(0, this.#maxUpdates - renewals.length));
+    return updates.length > 0 ? updates : this.#handedBack.splice(0, this.#maxUpdates);
   }
 
   #freeSlots() {
     if (this.#state !== "working") return 0;
-    const free = this.#concurrency - this.#requested - this.#running - this.#finished.length;
+    const free = this.#concurrency - this.#requested - this.#running.size - this.#finished.length;
     return Math.max(0, Math.min(free, MAX_JOBS));
   }
 
@@ -498,18 +781,28 @@ class Worker {
   async #exchange(updates, wait) {
     const max = this.#freeSlots();
     this.#requested += max;
-    const reply = await this.#connection.post(`${this.#path}?max=${max}&wait=${wait}`, encodeUpdates(updates));
-    if (reply.status !== 200) {
-      await this.#recover(reply, updates, max);
-      this.#requested -= max;
-      return;
-    }
+    const reply = await this.#connection.request(`${this.#path}?max=${max}&wait=${wait}`, encodeUpdates(updates));
+    if (reply.status !== 200) await this.#recover(reply, updates, max);
     this.#requested -= max;
+    if (reply.status === 200) this.#receive(reply.body, updates);
+  }
+
+  /**
+   * @param {{jobs: WireJob[], gone?: string[], lockMs?: number}} body
+   * @param {Update[]} updates
+   */
+  #receive({ jobs, gone = [], lockMs = this.#lockMs }, updates) {
+    const now = performance.now();
     this.#retries.reset();
-    const { jobs, gone, lockMs } = reply.body;
-    if (gone?.length > 0) this.#lose(updates.filter(({ receipt }) => gone.includes(receipt)));
-    if (lockMs > 0 && lockMs < this.#lockMs) this.#renewWithin(lockMs);
-    for (const wire of jobs) void this.#start(new Job(wire), wire.receipt);
+    this.#lockMs = lockMs;
+    if (gone.length > 0) this.#lose(updates.filter(({ run }) => gone.includes(run.receipt)));
+    for (const { action, run } of updates) {
+      if (action === "renew") Object.assign(run, { lockedAt: now, renewal: "none" });
+    }
+    const deadline = now + this.#timeoutMs;
+    for (const wire of jobs) {
+      void this.#start({ job: new Job(wire), receipt: wire.receipt, isHeld: true, lockMs, lockedAt: now, renewal: "none", deadline });
+    }
   }
 
   /**
@@ -522,10 +815,20 @@ class Worker {
   async #recover(reply, updates, max) {
     const outcomes = updates.filter(({ action }) => action !== "renew");
     const renewals = updates.filter(({ action }) => action === "renew");
+    if (reply.isOwn && reply.status === 409 && renewals.length > 0) {
+      // The group allows no renewals. The broker has applied the outcomes.
+      for (const { run } of renewals) {
+        run.renewal = "refused";
+        this.#connection.report(errorOf(reply), run.job);
+      }
+      return;
+    }
     if (this.#state === "overdue") return this.#lose(outcomes);
+    if (updates.length > 1 && isTooLarge(reply)) this.#maxUpdates = updates.length >> 1;
     try {
-      await this.#retries.wait(reply);
-      if (this.#renewals.length === 0) this.#renewals = renewals;
+      // The broker turns idle polls away when too many wait, which harms no job.
+      await this.#retries.wait(reply, { quietly: reply.status === 429 && updates.length === 0 });
+      this.#renewals.unshift(...renewals);
     } catch (refusal) {
       this.#refusal ??= refusal;
       this.stop();
@@ -537,67 +840,144 @@ class Worker {
 
   /** @param {Update[]} updates Those that the broker has not confirmed. */
   #lose(updates) {
-    for (const { action, receipt, job } of updates) {
+    for (const { action, run } of updates) {
       // A job that has finished meanwhile is reported with its outcome.
-      if (action === "renew" && !this.#held.delete(receipt)) continue;
-      const error = new QueueError(`The broker did not confirm '${action}', so the job may run again`);
-      abortJob(job, error);
-      this.#connection.report(error, job);
+      if (action === "renew" && !run.isHeld) continue;
+      run.isHeld = false;
+      this.#abort(run, new QueueError(`The broker did not confirm '${action}', so the job may run again`));
     }
   }
 
   /**
-   * One timer renews all running jobs, three times in the shortest lock that the group has had.
-   *
-   * @param {number} lockMs
+   * @param {Run} run
+   * @param {QueueError} reason
    */
-  #renewWithin(lockMs) {
-    const renew = () => {
-      this.#renewals = Array.from(this.#held, ([receipt, job]) => ({ action: "renew", receipt, job }));
+  #abort({ job }, reason) {
+    abortJob(job, reason);
+    this.#connection.report(reason, job);
+  }
+
+  #tickSoon() {
+    this.#tickTimer ??= setTimeout(() => {
+      this.#tickTimer = undefined;
+      const now = performance.now();
+      for (const run of this.#running) {
+        if (now >= run.deadline) this.#timeOut(run, now);
+        if (run.isHeld) this.#keepLock(run, now);
+      }
+      if (this.#running.size > 0) this.#tickSoon();
       this.#stepSoon();
-    };
-    this.#lockMs = lockMs;
-    clearInterval(this.#renewTimer);
-    this.#renewTimer = setInterval(renew, lockMs / 3);
-    renew();
+    }, Worker.#TICK_MS);
   }
 
   /**
-   * @param {Job} job
-   * @param {string} receipt
+   * Renews a lock after a third of its duration.
+   *
+   * @param {Run} run
+   * @param {number} now
    */
-  async #start(job, receipt) {
-    this.#held.set(receipt, job);
-    if (this.#state !== "working") return this.#finish({ action: "return", receipt, job });
-    this.#running++;
-    try {
-      await this.#handler.call(undefined, job);
-      this.#finish({ action: "accept", receipt, job });
-    } catch (error) {
-      if (this.#held.has(receipt)) this.#connection.report(error, job);
-      // A shutdown also ends child processes and connections, which is not the job's fault.
-      const action = error instanceof Reject ? "reject" : this.#state === "working" ? "release" : "return";
-      const text = error instanceof Error || typeof error === "string" ? String(error) : inspect(error);
-      this.#finish({ action, receipt, job, error: text.slice(0, MAX_ERROR_CHARS).toWellFormed() });
+  #keepLock(run, now) {
+    const ageMs = now - run.lockedAt;
+    if (run.renewal === "none" && ageMs >= Math.min(run.lockMs, this.#lockMs) / 3) {
+      run.renewal = "pending";
+      this.#renewals.push({ action: "renew", run });
+    } else if (run.renewal === "refused" && ageMs >= run.lockMs) {
+      this.#lose([{ action: "renew", run }]);
     }
-    this.#running--;
+  }
+
+  /**
+   * Aborts the job. If its handler ignores that, a retry would overlap it, so the job is rejected.
+   *
+   * @param {Run} run
+   * @param {number} now
+   */
+  #timeOut(run, now) {
+    const problem = `The job took longer than the option 'timeout' of ${this.#timeoutMs / 1000} s`;
+    if (run.timeoutError) {
+      const error = new QueueError(`${problem}, and its handler did not stop`);
+      this.#connection.report(error, run.job);
+      this.#finish({ action: "reject", run, error: describe(error) });
+    } else {
+      run.deadline = now + Worker.#ABORT_MS;
+      run.timeoutError = new QueueError(problem);
+      this.#abort(run, run.timeoutError);
+    }
+  }
+
+  /** @param {Run} run */
+  async #start(run) {
+    if (this.#state !== "working") return this.#finish({ action: "return", run });
+    this.#running.add(run);
+    this.#tickSoon();
+    /** @type {Update} */
+    let outcome = { action: "accept", run };
+    try {
+      const result = await this.#inNewContext(this.#handler, run.job);
+      if (typeof result === "object") await completion(result);
+    } catch (error) {
+      if (run.isHeld && !run.timeoutError) outcome = this.#outcomeOf(run, error);
+    }
+    // A handler that was told to stop may have returned with its work unfinished.
+    this.#finish(run.timeoutError ? { action: "release", run, error: describe(run.timeoutError) } : outcome);
+  }
+
+  /**
+   * @param {Run} run
+   * @param {unknown} error What its handler threw.
+   * @returns {Update}
+   */
+  #outcomeOf(run, error) {
+    if (error instanceof Snooze) return { action: "return", run, delayMs: error.delayMs };
+    this.#connection.report(error, run.job);
+    if (error instanceof Reject) return { action: "reject", run, error: describe(error) };
+    // A shutdown also ends child processes and connections, which is not the job's fault.
+    return this.#state === "working" ? { action: "release", run, error: describe(error) } : { action: "return", run };
   }
 
   /** @param {Update} outcome */
   #finish(outcome) {
-    if (this.#held.delete(outcome.receipt)) this.#finished.push(outcome);
+    this.#running.delete(outcome.run);
+    if (outcome.run.isHeld) this.#finished.push(outcome);
+    outcome.run.isHeld = false;
     this.#stepSoon();
   }
+}
+
+const NO_GENERATOR = "A handler must not be or return a generator, because nothing would run it";
+
+/**
+ * Waits for the work that a handler has returned, as with `mails.map(async …)`.
+ *
+ * @param {unknown} result
+ */
+async function completion(result) {
+  if (types.isGeneratorObject(result)) fail(NO_GENERATOR);
+  if (!Array.isArray(result)) return;
+  // A retry must not overlap the promises that are still pending after one has failed.
+  const outcomes = await Promise.allSettled(result.filter((item) => typeof item?.then === "function"));
+  for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
 }
 
 /** @param {Update[]} updates */
 function encodeUpdates(updates) {
   /** @type {Record<string, unknown[]>} */
   const body = {};
-  for (const { action, receipt, error } of updates) {
-    (body[action] ??= []).push(action === "release" || action === "reject" ? { receipt, error } : receipt);
+  for (const { action, run, error, delayMs } of updates) {
+    const { receipt } = run;
+    (body[action] ??= []).push(delayMs ? { receipt, delayMs } : error ? { receipt, error } : receipt);
   }
   return JSON.stringify(body);
+}
+
+/** @param {unknown} error Anything can be thrown, even a value whose conversion to text throws. */
+function describe(error) {
+  try {
+    const text = error instanceof Error || typeof error === "string" ? String(error) : inspect(error);
+    return text.slice(0, MAX_ERROR_CHARS).toWellFormed();
+  } catch {
+    return "An error that cannot be printed";
+  }
 }
 
 /** Stops the process's workers at SIGTERM and SIGINT. */
@@ -638,18 +1018,21 @@ class Shutdown {
  * @typedef {object} Reply
  * @property {string} origin
  * @property {number} status 0 if there was no valid response.
+ * @property {boolean} [isOwn] Whether it is from minikafka, and not from a proxy.
  * @property {any} [body]
  * @property {number} [retryAfterMs]
  * @property {any} [cause] Why there was no valid response.
  */
 
-/** Posts JSON to one of the brokers, and changes to the next when that one fails. */
+/** Sends requests to one of the brokers, and changes to the next when that one fails. */
 class Connection {
+  /** @type {Map<string, "proxy" | "minikafka">} What has responded at each URL, to any queue of this process. */
+  static #responders = new Map();
+
   #brokers;
   #current = 0;
   #token;
   #onError;
-  hasResponded = false;
 
   /**
    * @param {string[]} urls
@@ -662,12 +1045,17 @@ class Connection {
     }
     this.#brokers = urls.map((text) => {
       const url = URL.parse(text);
-      if (!url || !/^https?:$/.test(url.protocol)) return fail("The URL must look like http://localhost:8080");
+      // After an unescaped / ? or # in a password, its first part would be logged as the address.
+      if (!url || !/^https?:$/.test(url.protocol) || (url.pathname + url.search + url.hash).includes("@")) {
+        return fail("The URL must look like http://localhost:8080, and a login in it must be percent-encoded");
+      }
+      const prefix = url.pathname.replace(/\/+$/, "");
       const transport = url.protocol === "https:" ? https : http;
       const login = user ? `${user}:${password}` : url.username && decodeURIComponent(`${url.username}:${url.password}`);
       return {
         origin: url.origin,
-        prefix: url.pathname.replace(/\/+$/, ""),
+        prefix,
+        url: url.origin + prefix,
         host: url.hostname.replace(/^\[|\]$/g, ""),
         port: url.port,
         basic: login && `Basic ${Buffer.from(login).toString("base64")}`,
@@ -679,39 +1067,44 @@ class Connection {
     this.#onError = onError;
   }
 
+  get hasResponded() {
+    return this.#brokers.some(({ url }) => Connection.#responders.has(url));
+  }
+
+  get hasReachedBroker() {
+    return this.#brokers.some(({ url }) => Connection.#responders.get(url) === "minikafka");
+  }
+
   /**
    * @param {unknown} error
    * @param {Job} [job]
    */
   report(error, job) {
-    try {
-      this.#onError(error, job);
-    } catch (failure) {
-      printError(failure, job);
-    }
+    Promise.try(this.#onError, error, job).catch((failure) => printError(failure, job));
   }
 
   /**
    * @param {string} path
-   * @param {string} json
+   * @param {string} [json] The body of a POST. Without it, the request is a GET.
    * @returns {Promise<Reply>} Never rejects.
    */
-  async post(path, json) {
+  async request(path, json) {
     const index = this.#current;
-    const { origin, prefix, host, port, basic, transport, agent } = this.#brokers[index];
+    const { origin, prefix, url, host, port, basic, transport, agent } = this.#brokers[index];
     /** @type {Reply} */
     let reply;
     try {
       const token = typeof this.#token === "function" ? await this.#token() : this.#token;
       /** @type {http.OutgoingHttpHeaders} */
       const headers = { "content-type": "application/json" };
-      if (token || basic) headers.authorization = token ? `Bearer ${token}` : basic;
-      reply = await roundTrip(transport, { method: "POST", host, port, path: prefix + path, headers, agent }, json, origin);
-      this.hasResponded = true;
+      if (token || basic) headers.authorization = token ? `Bearer ${token.trim()}` : basic;
+      const method = json ? "POST" : "GET";
+      reply = await roundTrip(transport, { method, host, port, path: prefix + path, headers, agent }, json, origin);
+      if (reply.isOwn || !Connection.#responders.has(url)) Connection.#responders.set(url, reply.isOwn ? "minikafka" : "proxy");
     } catch (cause) {
       reply = { origin, status: 0, cause };
     }
-    if (reply.status === 0 || reply.status >= 500) this.#current = (index + 1) % this.#brokers.length;
+    if (!reply.isOwn || reply.status >= 500) this.#current = (index + 1) % this.#brokers.length;
     return reply;
   }
 }
@@ -719,7 +1112,7 @@ class Connection {
 /**
  * @param {typeof http | typeof https} transport Not `fetch`, which takes six times the CPU.
  * @param {http.RequestOptions} options
- * @param {string} json
+ * @param {string | undefined} json
  * @param {string} origin
  * @returns {Promise<Reply>}
  */
@@ -733,12 +1126,13 @@ function roundTrip(transport, options, json, origin) {
       response.on("end", () => {
         const status = response.statusCode ?? 0;
         const body = parseJson((chunks.length === 1 ? chunks[0] : Buffer.concat(chunks)).toString());
-        if (status !== 200) resolve({ origin, status, body, retryAfterMs: 1000 * Number(response.headers["retry-after"]) });
-        else if (Array.isArray(body?.jobs)) resolve({ origin, status, body });
-        else reject(new Error("The response is not from minikafka"));
+        const isOwn = status === 200 ? Boolean(json ? Array.isArray(body?.jobs) : body?.topics) : typeof body?.message === "string";
+        if (status === 200 && !isOwn) reject(new Error("The response is not from minikafka"));
+        else resolve({ origin, status, isOwn, body, retryAfterMs: 1000 * Number(response.headers["retry-after"]) });
       });
     });
-    request.on("timeout", () => request.destroy(new Error(`No response for ${SILENCE_MS / 1000} s`)));
+    // The agent's own timeout shrinks to a proxy's Keep-Alive hint.
+    request.setTimeout(SILENCE_MS, () => request.destroy(new Error(`No response for ${SILENCE_MS / 1000} s`)));
     request.on("error", (/** @type {NodeJS.ErrnoException} */ error) => {
       // The broker or a proxy has closed an idle connection.
       const isStale = request.reusedSocket && (error.code === "ECONNRESET" || error.code === "EPIPE");
@@ -755,6 +1149,8 @@ class Retries {
   #limitMs;
   #count = 0;
   #since = 0;
+  /** Since when a proxy has denied every request. */
+  #deniedSince = Infinity;
   #reportedAt = -Infinity;
 
   /**
@@ -768,6 +1164,7 @@ class Retries {
 
   reset() {
     this.#count = 0;
+    this.#deniedSince = Infinity;
   }
 
   /**
@@ -775,13 +1172,14 @@ class Retries {
    *
    * @param {Reply} reply
    */
-  async wait(reply) {
+  async wait(reply, { quietly = false } = {}) {
     const now = performance.now();
     if (this.#count++ === 0) this.#since = now;
+    const isDenial = !reply.isOwn && [401, 403, 404].includes(reply.status);
+    this.#deniedSince = isDenial ? Math.min(this.#deniedSince, now) : Infinity;
     const error = errorOf(reply);
-    const isTemporary = [0, 408, 429, 500, 502, 503, 504].includes(reply.status);
-    if (!isTemporary || now - this.#since > (this.#connection.hasResponded ? this.#limitMs : FIRST_CONTACT_MS)) throw error;
-    if (now - this.#reportedAt > 30_000) {
+    if (this.#isFinal(reply, now)) throw error;
+    if (!quietly && now - this.#reportedAt > 30_000) {
       this.#reportedAt = now;
       this.#connection.report(new QueueError(`Retrying: ${error.message}`, error));
     }
@@ -789,12 +1187,32 @@ class Retries {
     const backoffMs = Math.min(50 * 2 ** this.#count, 1_000) * (0.5 + Math.random() / 2);
     await sleep(Math.min(reply.retryAfterMs || backoffMs, MAX_PAUSE_MS));
   }
+
+  /**
+   * @param {Reply} reply
+   * @param {number} now
+   */
+  #isFinal({ status, isOwn }, now) {
+    // While its broker restarts, a proxy can respond with any status.
+    const isTemporary = [0, 408, 429].includes(status) || status >= 500 || (!isOwn && this.#connection.hasReachedBroker);
+    const limitMs = this.#connection.hasResponded ? this.#limitMs : FIRST_CONTACT_MS;
+    return !isTemporary || now - this.#since > limitMs || now - this.#deniedSince > SEND_RETRY_MS;
+  }
+}
+
+/**
+ * Whether the request was too large for a slow link or for a proxy.
+ *
+ * @param {Reply} reply
+ */
+function isTooLarge({ status, isOwn }) {
+  return status === 408 || (status === 413 && !isOwn);
 }
 
 /** @param {Reply} reply */
 function errorOf({ origin, status, body, cause }) {
   if (status === 0) return new QueueError(`${origin}: ${cause?.message || cause?.code || cause}`, { cause });
-  return new QueueError(`${body?.message ?? http.STATUS_CODES[status]} (${status} from ${origin})`, { status });
+  return new QueueError(`${body?.message ?? http.STATUS_CODES[status] ?? "Error"} (${status} from ${origin})`, { status });
 }
 
 /**
@@ -803,10 +1221,61 @@ function errorOf({ origin, status, body, cause }) {
  */
 function printError(error, job) {
   const source = job ? `minikafka: job ${job.partition}:${job.offset}, attempt ${job.attempt}:` : "minikafka:";
-  console.error(source, error instanceof QueueError || error instanceof Reject ? error.message : error);
+  try {
+    console.error(source, error instanceof QueueError || error instanceof Reject ? error.message : error);
+  } catch {
+    console.error(source, describe(error));
+  }
 }
 
 // Helpers
+
+/**
+ * An ignored option could run a job too early or twice, so an unknown one is refused.
+ *
+ * @param {keyof typeof OPTIONS} call
+ * @param {object} options
+ */
+function checkOptions(call, options) {
+  if (kindOf(options) !== "Object") fail(`The options of ${call} must be an object, not this ${kindOf(options)}`);
+  for (const name in options) {
+    if (OPTIONS[call].includes(name)) continue;
+    const hint = OUR_NAMES.has(name) ? `ours is ${OUR_NAMES.get(name)}` : `it has ${OPTIONS[call].join(", ")}`;
+    fail(`${call} has no option '${name}'; ${hint}`);
+  }
+}
+
+/**
+ * Returns "Object" for plain objects and for instances of ordinary classes, and otherwise a name such as "Map".
+ *
+ * @param {unknown} value
+ */
+function kindOf(value) {
+  return Object.prototype.toString.call(value).slice("[object ".length, -1);
+}
+
+const UNIT_MS = [86_400_000, 3_600_000, 60_000, 1_000, 1];
+const DURATION = new RegExp(
+  String.raw`^\+?(?=\d)${["d|days?", "h|hours?", "m|mins?|minutes?", "s|secs?|seconds?", "ms"]
+    .map((unit) => String.raw`(?:(\d+(?:\.\d+)?) ?(?:${unit}) ?)?`)
+    .join("")}$`,
+);
+
+/**
+ * @param {string} what
+ * @param {Duration} duration
+ */
+function milliseconds(what, duration) {
+  if (typeof duration === "number" && duration >= 0) return duration;
+  const parts = typeof duration === "string" && DURATION.exec(duration);
+  if (!parts) return fail(`${what} must be milliseconds or text such as "30s", not ${inspect(duration)}`);
+  return UNIT_MS.reduce((sum, unitMs, i) => sum + unitMs * Number(parts[i + 1] ?? 0), 0);
+}
+
+/** @param {Duration} timeout */
+function timeoutMilliseconds(timeout) {
+  return milliseconds("timeout", timeout) || fail("timeout must be positive; Infinity turns it off");
+}
 
 /**
  * Returns a function whose calls in one turn of the event loop cause one call of `action`.

@@ -1,8 +1,8 @@
-"""A client for minikafka's job queues. It needs Python 3.11 or later and nothing else: copy it into your project.
+"""A client for minikafka's job queues. It needs Python 3.11 or later and nothing else: install it, or copy this file.
 
     queue = Queue("http://localhost:8080", "mails")
     queue.send({"to": "ada"}, key="order-17")
-    queue.work("mailers", lambda job: send_mail(job.json()), concurrency=64)
+    queue.work(lambda job: send_mail(job.json()), concurrency=64)
 
 The manual is docs/develop/http.md, and the protocol is docs/reference/jobs-openapi.yaml.
 """
@@ -10,36 +10,54 @@ The manual is docs/develop/http.md, and the protocol is docs/reference/jobs-open
 from __future__ import annotations
 
 import asyncio
+import atexit
 import base64
 import builtins
 import contextlib
+import contextvars
 import http.client
+import inspect
 import json
 import logging
 import math
 import os
+import queue
 import random
+import re
 import signal
 import ssl
 import threading
 import time
 import weakref
 from collections import deque
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import Future
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
-from functools import partial
-from queue import Empty, SimpleQueue
-from typing import Any, Literal, NamedTuple
-from urllib.parse import quote, unquote, urlsplit
+from functools import cache, partial
+from typing import Any, ClassVar, Literal, NamedTuple, TypeAlias, TypedDict, Unpack, overload
+from urllib.parse import SplitResult, quote, unquote, urlsplit
 
-__all__ = ["Job", "Position", "Queue", "QueueError", "Reject"]
+__all__ = [
+    "AsyncQueue",
+    "Counts",
+    "Duration",
+    "Job",
+    "JobOptions",
+    "Position",
+    "Queue",
+    "QueueError",
+    "QueueOptions",
+    "Reject",
+    "Snooze",
+    "WorkOptions",
+]
 
 # The broker's limits for one request.
 _MAX_JOBS = 500
 _MAX_BYTES = 1024 * 1024
 _MAX_ERROR_CHARS = 1024
+_MAX_SNOOZE_S = 24 * 3600
 
 # A URL that has never responded is probably wrong, so it gets little time.
 _FIRST_CONTACT_S = 5
@@ -55,6 +73,9 @@ _MAX_PAUSE_S = 2
 _log = logging.getLogger("minikafka")
 _to_json = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode
 
+Duration: TypeAlias = float | timedelta | str
+"""Seconds, a timedelta, or text such as "30s" and "1h30m"."""
+
 
 class Position(NamedTuple):
     """Where a job is stored."""
@@ -63,117 +84,184 @@ class Position(NamedTuple):
     offset: int
 
 
-class Queue:
-    """A topic of jobs. Threads can share it, and it needs no closing."""
+class Counts(NamedTuple):
+    """A group's unfinished jobs in one topic."""
 
-    def __init__(
-        self,
-        url: str | Sequence[str],
-        topic: str,
-        *,
-        user: str | None = None,
-        password: str = "",
-        token: str | Callable[[], str] | None = None,
-        ca_file: str | os.PathLike[str] | None = None,
-        cert_file: str | os.PathLike[str] | None = None,
-        key_file: str | os.PathLike[str] | None = None,
-        on_error: Callable[[BaseException, Job | None], object] | None = None,
-    ) -> None:
+    waiting: int
+    running: int
+    retrying: int
+    failed: int
+
+
+class QueueOptions(TypedDict, total=False):
+    user: str | None
+    """Logs in with `password`. The URL can hold both instead."""
+    password: str
+    token: str | Callable[[], str] | None
+    """A bearer token, or a function that returns the current one."""
+    ca_file: str | os.PathLike[str] | None
+    """The certificates to trust."""
+    cert_file: str | os.PathLike[str] | None
+    """A client certificate."""
+    key_file: str | os.PathLike[str] | None
+    """The private key of `cert_file`."""
+    on_error: Callable[[BaseException, Job | None], object] | None
+    """Learns of failed jobs, failed submits, lost locks and retries, in any thread. The default logs them."""
+
+
+class JobOptions(TypedDict, total=False):
+    key: str | bytes | None
+    """Jobs with the same key are stored in the order of their calls."""
+    headers: Mapping[str, str | bytes | None] | None
+    at: datetime | timedelta | str | None
+    """The due time in a schedule: a date with a zone, or a delay such as "+1d"."""
+
+
+class WorkOptions(TypedDict, total=False):
+    concurrency: int
+    """How many jobs run at once. The default is 1."""
+    timeout: Duration | None
+    """When a job is aborted, and its attempt fails. The default is "30m", and None turns it off."""
+    stop: threading.Event | asyncio.Event | None
+    """Stops the worker, as SIGTERM and SIGINT do."""
+    grace: float
+    """How many seconds running jobs can take after a stop. The default of 8 fits into `docker stop`."""
+
+
+_OPTIONS = {
+    "Queue": [*QueueOptions.__annotations__],
+    "send": [*JobOptions.__annotations__, "timeout"],
+    "submit": [*JobOptions.__annotations__],
+    "work": [*WorkOptions.__annotations__],
+}
+
+# Our names for the options of other queues.
+_OUR_NAMES = {
+    **dict.fromkeys(("delay", "run_at", "eta", "countdown"), "'at'"),
+    **dict.fromkeys(("job_id", "task_id"), "'id'"),
+    **dict.fromkeys(("attempts", "max_retries"), "the group's config share.delivery.count.limit"),
+    "backoff": "the group's config share.retry.backoff.ms",
+}
+
+
+class _BaseQueue:
+    """What Queue and AsyncQueue share. They differ only in how they wait."""
+
+    def __init__(self, url: str | Sequence[str], topic: str, **options: Unpack[QueueOptions]) -> None:
         """Connects on first use.
 
         Args:
             url: The broker's HTTP port, or those of a cluster's brokers.
             topic: The topic's name.
-            user: Logs in with `password`. The URL can hold both instead.
-            password: The user's password.
-            token: A bearer token, or a function that returns the current one.
-            ca_file: The certificates to trust.
-            cert_file: A client certificate.
-            key_file: The private key of `cert_file`.
-            on_error: Learns of failed jobs, lost locks and retries. The default logs them.
         """
-        urls = [url] if isinstance(url, str) else url
-        if not urls:
-            raise ValueError("A queue needs a URL")
-        tls = partial(_tls_context, ca_file, cert_file, key_file)
-        brokers = [_Broker(one, user and f"{user}:{password}", tls) for one in urls]
-        self._connection = _Connection(brokers, token, on_error or _log_error)
-        self._topic = _path_segment("topic", topic)
-        self._sender = _Sender(self._connection, f"/v1/topics/{self._topic}/batch")
+        _check_options("Queue", options)
+        self._connection = _Connection([url] if isinstance(url, str) else url, options)
+        self._topic = topic
+        self._sender = _Sender(self._connection, f"/v1/topics/{_path_segment('topic', topic)}/batch")
 
-    def send(
-        self,
-        value: object,
-        *,
-        key: str | bytes | None = None,
-        headers: Mapping[str, str | bytes | None] | None = None,
-        at: datetime | timedelta | str | None = None,
-    ) -> Position:
+    def _counts(self, group: str | None) -> Counts:
+        group = self._topic if group is None else group
+        path = f"/v1/groups/{_path_segment('group', group)}"
+        retries = _Retries(self._connection, _FIRST_CONTACT_S)
+        while (reply := self._connection.request(path)).status != 200:
+            time.sleep(retries.pause_after(reply))
+        if (counts := reply.body["topics"].get(self._topic)) is None:
+            raise QueueError(f"Group '{group}' has not worked on topic '{self._topic}'")
+        return Counts._make(counts[state] for state in Counts._fields)
+
+    def _worker(self, group: Any, handler: Any, options: WorkOptions, loop: _Loop | None) -> _Worker:
+        _check_options("work", options)
+        if callable(group) and handler is None:
+            group, handler = None, group
+        group = _path_segment("group", self._topic if group is None else group)
+        path = f"/v1/groups/{group}/topics/{_path_segment('topic', self._topic)}/work"
+        return _Worker(self._connection, path, _Handler(handler, loop), options)
+
+
+class Queue(_BaseQueue):
+    """A topic of jobs. Threads can share it, and it needs no closing."""
+
+    def send(self, value: object, *, timeout: Duration | None = None, **options: Unpack[JobOptions]) -> Position:
         """Stores a job, and returns when it is fsynced. A retry after a lost response can store it twice.
 
         Args:
             value: A string is sent as text, bytes as they are, and anything else as JSON.
-            key: Jobs with the same key are stored in the order of their calls.
-            headers: Further data for the worker.
-            at: The due time in a schedule: a date, or a delay such as "+1d".
+            timeout: Ends the wait and the retries. A request in flight can still store the job.
         """
-        return self.submit(value, key=key, headers=headers, at=at).result()
+        _check_options("send", options)
+        return self._sender.send(_encode_job(_serialize(value), options), timeout)
 
-    def submit(
-        self,
-        value: object,
-        *,
-        key: str | bytes | None = None,
-        headers: Mapping[str, str | bytes | None] | None = None,
-        at: datetime | timedelta | str | None = None,
-    ) -> Future[Position]:
+    def submit(self, value: object, **options: Unpack[JobOptions]) -> Future[Position]:
         """Starts a `send`, so that one thread can fill a request. Blocks while 32 MiB of jobs are unsent.
 
-        Only the future tells whether the job was stored. In asyncio, await `asyncio.wrap_future(future)`.
+        The future tells whether the job was stored. A failure also goes to `on_error`.
         """
-        return self._sender.add(_encode_job(_serialize(value), key, headers, at))
+        _check_options("submit", options)
+        return self._sender.submit(_encode_job(_serialize(value), options))
 
-    def cancel(self, key: str | bytes) -> Position:
+    def cancel(self, key: str | bytes, *, timeout: Duration | None = None) -> Position:
         """Cancels the job with this key in a schedule."""
-        if key is None:
-            raise TypeError("cancel needs the job's key")
-        # With `at`, an ordinary topic refuses the request instead of storing an empty job.
-        return self._sender.add(_encode_job(None, key, None, "now")).result()
+        return self._sender.send(_encode_cancellation(key), timeout)
 
-    def work(
-        self,
-        group: str,
-        handler: Callable[[Job], object],
-        *,
-        concurrency: int = 1,
-        stop: threading.Event | None = None,
-        grace: float = 8,
-    ) -> None:
-        """Runs the group's jobs until `stop` is set or, in the main thread, until SIGTERM or SIGINT.
+    def counts(self, group: str | None = None) -> Counts:
+        """Counts the jobs of a group, by default the one with the topic's name. It retries for 5 s."""
+        return self._counts(group)
 
-        A job is done when its handler returns. If the handler raises an exception, the job is retried
-        later, unless the exception is a `Reject`.
+    @overload
+    def work(self, handler: Callable[[Job], object], /, **options: Unpack[WorkOptions]) -> None: ...
+    @overload
+    def work(self, group: str, handler: Callable[[Job], object], **options: Unpack[WorkOptions]) -> None: ...
+    def work(self, group: Any = None, handler: Any = None, **options: Unpack[WorkOptions]) -> None:
+        """Runs jobs until `stop` is set, or until SIGTERM or SIGINT while any worker runs in the main thread.
+
+        A job is done when its handler returns, and the futures and awaitables that it returned are done. If the
+        handler raises an exception, the job is retried later, unless the exception is a `Reject` or a `Snooze`.
+        Locks are renewed in this thread, so a handler must leave long calls that hold the GIL to another process.
 
         Args:
-            group: The workers of a group share the jobs.
-            handler: Runs in another thread. A coroutine gets an event loop of its own.
-            concurrency: How many jobs run at once.
-            stop: Stops the worker.
-            grace: How many seconds running jobs can take after a stop. The default fits into `docker stop`.
+            group: Each group gets every job, and its workers share them. The default is the topic's name.
+            handler: Runs in another thread. The coroutines of all jobs share one event loop.
 
         Raises:
             QueueError: The broker refuses the worker, as for a wrong password or topic.
         """
-        if not callable(handler):
-            raise TypeError("The handler must be a function")
-        if not isinstance(concurrency, int) or concurrency < 1:
-            raise ValueError("concurrency must be a positive integer")
-        if not grace >= 0:
-            raise ValueError("grace must not be negative")
-        path = f"/v1/groups/{_path_segment('group', group)}/topics/{self._topic}/work"
-        worker = _Worker(self._connection, path, handler, concurrency, grace)
-        with _intercepted_signals() as signals:
-            worker.run(lambda: bool(signals) or (stop is not None and stop.is_set()))
+        worker = self._worker(group, handler, options, None)
+        with _shutdown.intercept_signals(None):
+            _shutdown.run(worker)
+
+
+class AsyncQueue(_BaseQueue):
+    """A `Queue` for asyncio. Handlers run on the caller's loop, and requests in threads, so they never block it."""
+
+    async def send(self, value: object, *, timeout: Duration | None = None, **options: Unpack[JobOptions]) -> Position:
+        """As `Queue.send`. Concurrent calls share requests, and a cancellation acts as a timeout does."""
+        _check_options("send", options)
+        return await self._sender.send_async(_encode_job(_serialize(value), options), timeout)
+
+    async def cancel(self, key: str | bytes, *, timeout: Duration | None = None) -> Position:
+        """As `Queue.cancel`."""
+        return await self._sender.send_async(_encode_cancellation(key), timeout)
+
+    async def counts(self, group: str | None = None) -> Counts:
+        """As `Queue.counts`."""
+        return await asyncio.to_thread(self._counts, group)
+
+    @overload
+    async def work(self, handler: _AsyncHandler, /, **options: Unpack[WorkOptions]) -> None: ...
+    @overload
+    async def work(self, group: str, handler: _AsyncHandler, **options: Unpack[WorkOptions]) -> None: ...
+    async def work(self, group: Any = None, handler: Any = None, **options: Unpack[WorkOptions]) -> None:
+        """As `Queue.work`. A cancellation stops the worker as `stop` does, and waits for it."""
+        loop = self._connection.loop = asyncio.get_running_loop()
+        worker = self._worker(group, handler, options, loop)
+        with _shutdown.intercept_signals(loop):
+            stopped = asyncio.wrap_future(_in_new_thread(partial(_shutdown.run, worker)))
+            try:
+                await asyncio.shield(stopped)
+            except asyncio.CancelledError:
+                worker.is_cancelled = True
+                await stopped
+                raise
 
 
 class Job:
@@ -187,7 +275,23 @@ class Job:
         self.attempt: int = wire["attempt"]
         """1 for the first attempt."""
         self.lost = False
-        """Becomes true when this worker no longer holds the job, so that another may run it."""
+        """Becomes true when the handler should stop: the job has timed out, or this worker no longer holds it.
+
+        A coroutine is also cancelled then.
+        """
+
+    @classmethod
+    def of(
+        cls,
+        value: object,
+        *,
+        key: str | builtins.bytes | None = None,
+        headers: Mapping[str, str | builtins.bytes | None] | None = None,
+        attempt: int = 1,
+    ) -> Job:
+        """Builds a job for a handler's unit test."""
+        content = json.loads(_encode_job(_serialize(value), {"key": key, "headers": headers}))
+        return cls(content | {"partition": 0, "offset": 0, "attempt": attempt, "timestamp": time.time() * 1000})
 
     @property
     def timestamp(self) -> datetime:
@@ -215,6 +319,16 @@ class Reject(Exception):
     """A handler raises this to fail its job without another attempt."""
 
 
+class Snooze(Exception):
+    """A handler raises this to run its job again after a delay of at most 24 hours. That uses no attempt."""
+
+    def __init__(self, delay: Duration) -> None:
+        super().__init__(delay)
+        self.seconds = _seconds("A snooze", delay)
+        if self.seconds > _MAX_SNOOZE_S:
+            raise ValueError("A snooze can last at most 24 hours")
+
+
 class QueueError(Exception):
     """A refusal by the broker, or a failure to reach it."""
 
@@ -224,12 +338,19 @@ class QueueError(Exception):
         """The HTTP status, if there was a response."""
 
 
+_Loop: TypeAlias = asyncio.AbstractEventLoop
+_AsyncHandler: TypeAlias = Callable[[Job], Awaitable[object]]
+
 # Sending
+
+_SEND_TIMED_OUT = "The send has timed out; the job may still be stored"
 
 
 @dataclass(slots=True)
 class _Send:
     json: bytes
+    # A submitter may never read the result, and a caller that has gone wants no retries.
+    caller: Literal["waits", "submitted", "gone"]
     result: Future[Position] = field(default_factory=Future)
 
     @property
@@ -246,10 +367,13 @@ class _Sender:
     """
 
     _MAX_HELD_BYTES = 32 * 1024 * 1024
+    # How long batches stay small after one was too large for the link or a proxy.
+    _SMALL_BATCHES_S = 600
 
     def __init__(self, connection: _Connection, path: str) -> None:
         self._connection = connection
         self._path = path
+        self._small_batch_bytes = self._small_batches_until = 0.0
         self.reset()
         _reset_after_fork.add(self)
 
@@ -259,20 +383,61 @@ class _Sender:
         self._held_bytes = 0
         self._thread: threading.Thread | None = None
 
-    def add(self, encoded: bytes) -> Future[Position]:
-        job = _Send(encoded)
+    def submit(self, encoded: bytes) -> Future[Position]:
+        return self._add(_Send(encoded, "submitted"), self._wait_for_space).result
+
+    def send(self, encoded: bytes, timeout: Duration | None) -> Position:
+        seconds = _timeout_seconds(timeout)
+        started = time.monotonic()
+        job = _Send(encoded, "waits")
+        try:
+            self._add(job, partial(self._wait_for_space, seconds))
+            return job.result.result(seconds and started + seconds - time.monotonic())
+        except TimeoutError:
+            raise QueueError(_SEND_TIMED_OUT) from None
+        finally:
+            job.caller = "gone"
+
+    async def send_async(self, encoded: bytes, timeout: Duration | None) -> Position:
+        self._connection.loop = asyncio.get_running_loop()
+        job = _Send(encoded, "waits")
+        try:
+            async with asyncio.timeout(_timeout_seconds(timeout)):
+                # Waiting for space would save nothing, because each caller holds its job meanwhile.
+                return await asyncio.wrap_future(self._add(job, lambda: None).result)
+        except TimeoutError:
+            raise QueueError(_SEND_TIMED_OUT) from None
+        finally:
+            job.caller = "gone"
+
+    def _add(self, job: _Send, when_full: Callable[[], None]) -> _Send:
         job.result.set_running_or_notify_cancel()
         with self._has_space:
-            # A future's callback runs in the sender's thread, which must not wait for itself.
-            while self._held_bytes > self._MAX_HELD_BYTES and threading.current_thread() is not self._thread:
-                self._has_space.wait()
-            if self._thread is None:
-                thread = threading.Thread(target=self._run, name="minikafka-sender", daemon=False)
-                thread.start()
-                self._thread = thread
+            if self._held_bytes > self._MAX_HELD_BYTES:
+                when_full()
             self._held_bytes += job.cost
             self._waiting.append(job)
-        return job.result
+            if self._thread is not None:
+                return job
+            thread = self._thread = threading.Thread(target=self._run, name="minikafka-sender", daemon=False)
+        # Under gevent the thread runs at once, so the job must already wait.
+        self._start(thread)
+        return job
+
+    def _wait_for_space(self, timeout: float | None = None) -> None:
+        # A future's callback runs in the sender's thread, which must not wait for itself.
+        if threading.current_thread() is self._thread:
+            return
+        if not self._has_space.wait_for(lambda: self._held_bytes <= self._MAX_HELD_BYTES, timeout):
+            raise TimeoutError
+
+    def _start(self, thread: threading.Thread) -> None:
+        """In `atexit`, Python refuses a new thread or does not wait for it, so the caller does the sending."""
+        main = threading.main_thread()
+        if main.is_alive() or threading.current_thread() is not main:
+            with contextlib.suppress(RuntimeError):
+                return thread.start()
+        self._run()
 
     def _run(self) -> None:
         while batch := self._next_batch():
@@ -283,31 +448,38 @@ class _Sender:
                 with self._has_space:
                     batch += self._waiting
                     self._waiting.clear()
-                for job in batch:
-                    if not job.result.done():
-                        job.result.set_exception(error)
+                self._fail([job for job in batch if not job.result.done()], error)
             with self._has_space:
                 self._held_bytes -= sum(job.cost for job in batch)
                 self._has_space.notify_all()
 
     def _next_batch(self) -> list[_Send]:
-        batch: list[_Send] = []
-        size = 0
         with self._has_space:
-            while self._waiting and len(batch) < _MAX_JOBS:
-                size += len(self._waiting[0].json) + 1
-                if batch and size > _MAX_BYTES:
-                    break
-                batch.append(self._waiting.popleft())
-            if not batch:
+            if not self._waiting:
                 self._thread = None
-        return batch
+                return []
+            return [self._waiting.popleft() for _ in range(self._count_fitting(self._waiting))]
+
+    def _count_fitting(self, jobs: Iterable[_Send]) -> int:
+        """Returns how many of the first jobs fit into one request."""
+        max_bytes = self._small_batch_bytes if time.monotonic() < self._small_batches_until else _MAX_BYTES
+        count = size = 0
+        for job in jobs:
+            size += len(job.json) + 1
+            if count == _MAX_JOBS or (count and size > max_bytes):
+                break
+            count += 1
+        return count
 
     def _store(self, jobs: list[_Send]) -> None:
         """Completes each job's future, or raises an error that is not the fault of any one job."""
         retries = _Retries(self._connection, _SEND_RETRY_S)
-        while True:
-            reply = self._connection.post(self._path, b'{"jobs":[%b]}' % b",".join(job.json for job in jobs))
+        while jobs := [job for job in jobs if job.caller != "gone"]:
+            if (fitting := self._count_fitting(jobs)) < len(jobs):
+                self._store(jobs[:fitting])
+                jobs = jobs[fitting:]
+                continue
+            reply = self._connection.request(self._path, b'{"jobs":[%b]}' % b",".join(job.json for job in jobs))
             # A 503 can have stored the jobs of some partitions.
             for job, result in zip(jobs, reply.body.get("jobs", ()), strict=False):
                 if "offset" in result:
@@ -315,15 +487,23 @@ class _Sender:
             jobs = [job for job in jobs if not job.result.done()]
             if not jobs:
                 return
-            if reply.status not in (400, 409, 413):
+            if len(jobs) > 1 and reply.is_too_large:
+                self._small_batch_bytes = sum(len(job.json) + 1 for job in jobs) / 2
+                self._small_batches_until = time.monotonic() + self._SMALL_BATCHES_S
+            elif reply.status != 413 and not (reply.is_own and reply.status in (400, 409)):
                 time.sleep(retries.pause_after(reply))
             elif len(jobs) == 1:
-                jobs[0].result.set_exception(reply.error())
-                return
+                return self._fail(jobs, reply.error())
             else:
-                # Nothing was stored. Halving finds the bad jobs, and also fits a proxy's lower limit.
+                # Nothing was stored. Halving finds the bad jobs.
                 self._store(jobs[: len(jobs) // 2])
                 jobs = jobs[len(jobs) // 2 :]
+
+    def _fail(self, jobs: list[_Send], error: Exception) -> None:
+        if submitted := sum(job.caller == "submitted" for job in jobs):
+            self._connection.report(QueueError(f"{submitted} of the submitted jobs may not be stored: {error}"))
+        for job in jobs:
+            job.result.set_exception(error)
 
 
 def _serialize(value: object) -> str | bytes:
@@ -334,25 +514,36 @@ def _serialize(value: object) -> str | bytes:
     return value if isinstance(value, str) else _to_json(value)
 
 
-def _encode_job(
-    value: str | bytes | None,
-    key: str | bytes | None,
-    headers: Mapping[str, str | bytes | None] | None,
-    at: datetime | timedelta | str | None,
-) -> bytes:
+def _encode_job(value: str | bytes | None, options: JobOptions) -> bytes:
     fields = [_encode_field("value", value)]
-    if key is not None:
+    if (key := options.get("key")) is not None:
         fields.append(_encode_field("key", key))
-    if isinstance(at, datetime):
-        at = at.astimezone(UTC).isoformat(timespec="milliseconds")
-    elif isinstance(at, timedelta):
-        at = f"+{max(0, at // timedelta(milliseconds=1))}ms"
-    if at is not None:
-        fields.append(f'"at":{_to_json(at)}')
-    if headers:
+    if (at := options.get("at")) is not None:
+        fields.append(f'"at":{_encode_time(at)}')
+    if headers := options.get("headers"):
         pairs = (f"{{{_encode_field('key', k)},{_encode_field('value', v)}}}" for k, v in headers.items())
         fields.append(f'"headers":[{",".join(pairs)}]')
     return f"{{{','.join(fields)}}}".encode()
+
+
+def _encode_cancellation(key: str | bytes) -> bytes:
+    if key is None:
+        raise TypeError("cancel needs the job's key")
+    # With `at`, an ordinary topic refuses the request instead of storing an empty job.
+    return _encode_job(None, {"key": key, "at": "now"})
+
+
+def _encode_time(at: datetime | timedelta | str) -> str:
+    """The broker refuses text that has no zone."""
+    if isinstance(at, datetime):
+        if at.utcoffset() is None:
+            raise ValueError("at needs a time zone, as in datetime.now(UTC)")
+        at = at.astimezone(UTC).isoformat(timespec="milliseconds")
+    elif isinstance(at, timedelta):
+        at = f"+{max(0, at // timedelta(milliseconds=1))}ms"
+    elif not isinstance(at, str):
+        raise TypeError(f'at must be a datetime, a timedelta or text such as "+1d", not {at!r}')
+    return _to_json(at)
 
 
 def _encode_field(name: str, data: str | bytes | None) -> str:
@@ -371,11 +562,32 @@ def _decode_field(wire: Mapping[str, Any], name: str) -> str | bytes | None:
 # Working
 
 
+@dataclass(slots=True, eq=False)
+class _Run:
+    """A job in a worker."""
+
+    job: Job
+    receipt: str
+    lock_s: float  # The lock's first duration.
+    locked_at: float  # When the lock was taken or last renewed.
+    deadline: float  # When it times out.
+    is_held: bool = True  # False once the job has an outcome, or its lock is gone.
+    renewal: Literal["none", "pending", "refused"] = "none"
+    timeout_error: QueueError | None = None  # Set when it has timed out.
+    task: asyncio.Task[Any] | None = None
+
+    def abort(self) -> None:
+        self.job.lost = True
+        if self.task:
+            with contextlib.suppress(RuntimeError):  # The application has closed its loop.
+                self.task.get_loop().call_soon_threadsafe(self.task.cancel)
+
+
 class _Update(NamedTuple):
     action: Literal["accept", "release", "reject", "return", "renew"]
-    receipt: str
-    job: Job
+    run: _Run
     error: str | None = None
+    delay: float = 0
 
 
 class _Worker:
@@ -389,42 +601,52 @@ class _Worker:
     Only the thread of `run` touches this state. Requests and handlers run in `_Threads`.
     """
 
-    # How often an idle worker looks at the time and at its stop event.
+    # How often locks, timeouts and the stop event are checked.
     _TICK_S = 0.1
+    # How long a handler gets to stop after its job was aborted.
+    _ABORT_S = 10
 
-    def __init__(
-        self, connection: _Connection, path: str, handler: Callable[[Job], object], concurrency: int, grace: float
-    ) -> None:
+    def __init__(self, connection: _Connection, path: str, handler: _Handler, options: WorkOptions) -> None:
         self._connection = connection
         self._path = path
         self._handler = handler
-        self._concurrency = concurrency
-        self._grace = grace
+        self._concurrency = options.get("concurrency", 1)
+        self._timeout = _timeout_seconds(options.get("timeout", "30m")) or math.inf
+        self._stop_event = options.get("stop")
+        self._grace = options.get("grace", 8)
+        if not isinstance(self._concurrency, int) or self._concurrency < 1:
+            raise ValueError("concurrency must be a positive integer")
+        if not self._grace >= 0:
+            raise ValueError("grace must not be negative")
         self._retries = _Retries(connection, math.inf)
         self._threads = _Threads()
 
         self._requested = 0
-        self._running = 0  # Includes the handlers whose locks are gone.
-        self._held: dict[str, Job] = {}  # The running jobs that this worker holds, by receipt.
-        self._finished: list[_Update] = []
+        self._running: set[_Run] = set()  # Includes the handlers whose locks are gone.
         self._renewals: list[_Update] = []
+        self._finished: list[_Update] = []
+        # These go last and alone, so that their refusal cannot lose a finished job.
+        self._handed_back: list[_Update] = []
+        self._max_updates = _MAX_JOBS
         self._in_flight: set[Literal["settle", "poll"]] = set()
 
         self._state: Literal["working", "stopping", "overdue"] = "working"
-        self._renew_every = self._renew_at = self._hand_back_at = math.inf
+        self._lock_s = self._hand_back_at = math.inf
+        self._tick_at = 0.0
         self._refusal: QueueError | None = None
+        self.is_cancelled = False  # Any thread can set this.
 
-    def run(self, should_stop: Callable[[], bool]) -> None:
+    def run(self, is_shutting_down: Callable[[], bool]) -> None:
         callbacks: list[Callable[[], None]] = []
         with contextlib.closing(self._threads):
             while True:
-                if should_stop():
+                if is_shutting_down() or self.is_cancelled or (self._stop_event and self._stop_event.is_set()):
                     self._stop()
                 for callback in callbacks:
                     callback()
                 self._check_time()
                 self._step()
-                if self._state != "working" and not (self._in_flight or self._held):
+                if self._state != "working" and not (self._in_flight or any(run.is_held for run in self._running)):
                     break
                 callbacks = self._threads.wait(self._TICK_S)
         if self._refusal:
@@ -438,31 +660,62 @@ class _Worker:
 
     def _check_time(self) -> None:
         now = time.monotonic()
-        if now >= self._hand_back_at:
-            self._state = "overdue"
-            for receipt, job in list(self._held.items()):
-                self._finish(_Update("return", receipt, job))
-                job.lost = True
-        if now >= self._renew_at:
-            self._renew_at = now + self._renew_every
-            self._renewals = [_Update("renew", receipt, job) for receipt, job in self._held.items()]
+        if self._state == "stopping" and now >= self._hand_back_at:
+            self._hand_back()
+        if now >= self._tick_at:
+            self._tick_at = now + self._TICK_S
+            for run in list(self._running):
+                if now >= run.deadline:
+                    self._time_out(run, now)
+                if run.is_held:
+                    self._keep_lock(run, now)
+
+    def _hand_back(self) -> None:
+        """The snooze lets the handler stop, and keeps a job that hangs from coming first after each restart."""
+        self._state = "overdue"
+        for run in self._running:
+            if run.is_held:
+                self._handed_back.append(_Update("return", run, delay=self._ABORT_S))
+                run.is_held = False
+                run.abort()
+
+    def _keep_lock(self, run: _Run, now: float) -> None:
+        """Renews a lock after a third of its duration."""
+        age = now - run.locked_at
+        if run.renewal == "none" and age >= min(run.lock_s, self._lock_s) / 3:
+            run.renewal = "pending"
+            self._renewals.append(_Update("renew", run))
+        elif run.renewal == "refused" and age >= run.lock_s:
+            self._lose([_Update("renew", run)])
+
+    def _time_out(self, run: _Run, now: float) -> None:
+        """Aborts the job. If its handler ignores that, a retry would overlap it, so the job is rejected."""
+        problem = f"The job took longer than the option 'timeout' of {self._timeout:g} s"
+        if run.timeout_error:
+            error = QueueError(f"{problem}, and its handler did not stop")
+            self._connection.report(error, run.job)
+            self._finish(_Update("reject", run, _describe(error)))
+        else:
+            run.deadline = now + self._ABORT_S
+            run.timeout_error = QueueError(problem)
+            self._abort(run, run.timeout_error)
 
     def _step(self) -> None:
-        if "settle" not in self._in_flight:
-            renewals = [update for update in self._renewals if update.receipt in self._held]
-            updates, self._renewals = renewals[:_MAX_JOBS], renewals[_MAX_JOBS:]
-            space = _MAX_JOBS - len(updates)
-            updates += self._finished[:space]
-            del self._finished[:space]
-            if updates:
-                self._request("settle", updates)
+        if "settle" not in self._in_flight and (updates := self._next_updates()):
+            self._request("settle", updates)
         if "poll" not in self._in_flight and self._free_slots():
             self._request("poll", [])
+
+    def _next_updates(self) -> list[_Update]:
+        self._renewals = [update for update in self._renewals if update.run.is_held]
+        updates = _take(self._renewals, self._max_updates)
+        updates += _take(self._finished, self._max_updates - len(updates))
+        return updates or _take(self._handed_back, self._max_updates)
 
     def _free_slots(self) -> int:
         if self._state != "working":
             return 0
-        free = self._concurrency - self._requested - self._running - len(self._finished)
+        free = self._concurrency - self._requested - len(self._running) - len(self._finished)
         return max(0, min(free, _MAX_JOBS))
 
     def _request(self, kind: Literal["settle", "poll"], updates: list[_Update]) -> None:
@@ -483,28 +736,39 @@ class _Worker:
                 self._threads.start(partial(time.sleep, self._recover(reply, updates, slots)), end)
 
         path = f"{self._path}?max={slots}&wait={_POLL if kind == 'poll' else '0s'}"
-        self._threads.start(partial(self._connection.post, path, _encode_updates(updates)), on_reply)
+        self._threads.start(partial(self._connection.request, path, _encode_updates(updates)), on_reply)
 
     def _receive(self, body: Mapping[str, Any], updates: list[_Update]) -> None:
+        now = time.monotonic()
         self._retries.reset()
+        if "lockMs" in body:
+            self._lock_s = body["lockMs"] / 1000
         if gone := set(body.get("gone", ())):
-            self._lose([update for update in updates if update.receipt in gone])
-        # All running jobs are renewed together, three times in the shortest lock that the group has had.
-        if (interval := body.get("lockMs", math.inf) / 3000) < self._renew_every:
-            self._renew_every = interval
-            self._renew_at = time.monotonic() + (0 if self._held else interval)
+            self._lose([update for update in updates if update.run.receipt in gone])
+        for update in updates:
+            if update.action == "renew":
+                update.run.locked_at, update.run.renewal = now, "none"
         for wire in body["jobs"]:
-            self._start(Job(wire), wire["receipt"])
+            self._start(_Run(Job(wire), wire["receipt"], self._lock_s, now, now + self._timeout))
 
     def _recover(self, reply: _Reply, updates: list[_Update], slots: int) -> float:
         """Puts a failed request's updates back for the next one, unless that would fail too. Returns the pause."""
         outcomes = [update for update in updates if update.action != "renew"]
         renewals = [update for update in updates if update.action == "renew"]
+        if reply.is_own and reply.status == 409 and renewals:
+            # The group allows no renewals. The broker has applied the outcomes.
+            for update in renewals:
+                update.run.renewal = "refused"
+                self._connection.report(reply.error(), update.run.job)
+            return 0
         if self._state == "overdue":
             self._lose(outcomes)
             return 0
+        if len(updates) > 1 and reply.is_too_large:
+            self._max_updates = len(updates) // 2
         try:
-            pause = self._retries.pause_after(reply)
+            # The broker turns idle polls away when too many wait, which harms no job.
+            pause = self._retries.pause_after(reply, quietly=reply.status == 429 and not updates)
         except QueueError as refusal:
             self._refusal = self._refusal or refusal
             self._stop()
@@ -515,62 +779,185 @@ class _Worker:
                 self._lose(outcomes)
             return 0
         self._finished[:0] = outcomes
-        self._renewals = self._renewals or renewals
+        self._renewals[:0] = renewals
         return pause
 
     def _lose(self, unconfirmed: list[_Update]) -> None:
-        for action, receipt, job, _ in unconfirmed:
+        for action, run, *_ in unconfirmed:
             # A job that has finished meanwhile is reported with its outcome.
-            if action != "renew" or self._held.pop(receipt, None) is not None:
-                job.lost = True
-                error = QueueError(f"The broker did not confirm '{action}', so the job may run again")
-                self._connection.report(error, job)
+            if action != "renew" or run.is_held:
+                run.is_held = False
+                self._abort(run, QueueError(f"The broker did not confirm '{action}', so the job may run again"))
 
-    def _start(self, job: Job, receipt: str) -> None:
-        self._held[receipt] = job
+    def _abort(self, run: _Run, reason: QueueError) -> None:
+        run.abort()
+        self._connection.report(reason, run.job)
+
+    def _start(self, run: _Run) -> None:
         if self._state == "working":
-            self._running += 1
-            self._threads.start(partial(self._handle, job), partial(self._on_handled, job, receipt))
+            self._running.add(run)
+            self._handler.start(run, self._threads, partial(self._on_handled, run))
         else:
-            self._finish(_Update("return", receipt, job))
+            self._finish(_Update("return", run))
 
-    def _handle(self, job: Job) -> BaseException | None:
-        try:
-            result = self._handler(job)
-            if result is not None and asyncio.iscoroutine(result):
-                asyncio.run(result)
-        except BaseException as error:
-            return error
-        return None
-
-    def _on_handled(self, job: Job, receipt: str, error: BaseException | None) -> None:
-        self._running -= 1
-        if error is not None and not job.lost:
-            self._connection.report(error, job)
-        if error is None:
-            self._finish(_Update("accept", receipt, job))
-        elif isinstance(error, Reject):
-            self._finish(_Update("reject", receipt, job, _describe(error)))
-        elif self._state == "working":
-            self._finish(_Update("release", receipt, job, _describe(error)))
+    def _on_handled(self, run: _Run, error: BaseException | None) -> None:
+        if run.timeout_error:
+            # A handler that was told to stop may have returned with its work unfinished.
+            self._finish(_Update("release", run, _describe(run.timeout_error)))
+        elif error is not None and run.is_held:
+            self._finish(self._outcome_of(run, error))
         else:
-            # A shutdown also ends child processes and connections, which is not the job's fault.
-            self._finish(_Update("return", receipt, job))
+            self._finish(_Update("accept", run))
+
+    def _outcome_of(self, run: _Run, error: BaseException) -> _Update:
+        if isinstance(error, Snooze):
+            return _Update("return", run, delay=error.seconds)
+        self._connection.report(error, run.job)
+        if isinstance(error, Reject):
+            return _Update("reject", run, _describe(error))
+        # A shutdown also ends child processes and connections, which is not the job's fault.
+        return _Update("release", run, _describe(error)) if self._state == "working" else _Update("return", run)
 
     def _finish(self, outcome: _Update) -> None:
-        if self._held.pop(outcome.receipt, None):
+        self._running.discard(outcome.run)
+        if outcome.run.is_held:
+            outcome.run.is_held = False
             self._finished.append(outcome)
+
+
+def _take(updates: list[_Update], count: int) -> list[_Update]:
+    taken = updates[:count]
+    del updates[:count]
+    return taken
 
 
 def _encode_updates(updates: list[_Update]) -> bytes:
     body: dict[str, list[object]] = {}
-    for action, receipt, _, error in updates:
-        body.setdefault(action, []).append(receipt if error is None else {"receipt": receipt, "error": error})
+    for action, run, error, delay in updates:
+        details = {"delayMs": math.ceil(delay * 1000)} if delay else {"error": error} if error else None
+        body.setdefault(action, []).append({"receipt": run.receipt, **details} if details else run.receipt)
     return _to_json(body).encode(errors="replace")
 
 
 def _describe(error: BaseException) -> str:
-    return f"{type(error).__name__}: {error}"[:_MAX_ERROR_CHARS]
+    try:
+        return f"{type(error).__name__}: {error}"[:_MAX_ERROR_CHARS]
+    except Exception:
+        return "An error that cannot be printed"
+
+
+_NO_GENERATOR = "A handler must not be or return a generator, because nothing would run it"
+
+
+class _Handler:
+    """Calls the application's handler, and waits for the work that it returns.
+
+    Each job starts from the context of `work`, so none sees what another has stored.
+    """
+
+    def __init__(self, function: Callable[[Job], object], loop: _Loop | None) -> None:
+        if not callable(function):
+            raise TypeError("The handler must be a function")
+        if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
+            raise TypeError(_NO_GENERATOR)
+        self._function = function
+        self._loop = loop
+        self._needs_thread = loop is None and not inspect.iscoroutinefunction(function)
+        self._context = contextvars.copy_context()
+
+    def start(self, run: _Run, threads: _Threads, on_end: Callable[[BaseException | None], None]) -> None:
+        context = self._context.copy()
+        if self._needs_thread:
+            threads.start(partial(context.run, self._call, run), on_end)
+        else:
+            ended = context.run(self._call_on_loop, run, partial(self._function, run.job))
+            ended.add_done_callback(
+                lambda _: threads.post(on_end, asyncio.CancelledError() if ended.cancelled() else ended.result())
+            )
+
+    def _call(self, run: _Run) -> BaseException | None:
+        try:
+            result = self._function(run.job)
+            if result is not None and _unfinished_work(result):
+                return self._call_on_loop(run, lambda: result).result()
+        except BaseException as error:
+            return error
+        return None
+
+    def _call_on_loop(self, run: _Run, call: Callable[[], object]) -> Future[BaseException | None]:
+        async def complete() -> BaseException | None:
+            run.task = asyncio.current_task()
+            if run.job.lost:
+                run.abort()
+            try:
+                await _completion(call())
+            except BaseException as error:
+                return error
+            return None
+
+        return asyncio.run_coroutine_threadsafe(complete(), self._loop or _shared_loop())
+
+
+def _unfinished_work(result: object) -> list[Future[Any] | Awaitable[Any]]:
+    """Returns the futures and awaitables that a handler has returned, alone or in a collection."""
+    if inspect.isgenerator(result) or inspect.isasyncgen(result):
+        raise TypeError(_NO_GENERATOR)
+    items = result if isinstance(result, list | tuple | set) else (result,)
+    return [item for item in items if isinstance(item, Future | Awaitable)]
+
+
+async def _completion(result: object) -> None:
+    """Raises the first failure only when all of the work has ended, so that a retry cannot overlap the rest."""
+    match _unfinished_work(result):
+        case [Future() as future]:
+            # A cancellation would not stop the thread or process that does this work.
+            waiter = asyncio.wrap_future(future)
+            while not waiter.done():
+                with contextlib.suppress(asyncio.CancelledError):
+                    await asyncio.wait([waiter])
+            await _completion(waiter.result())
+        case [Awaitable() as awaitable]:
+            await _completion(await awaitable)
+        case [_, *_] as several:
+            for outcome in await asyncio.gather(*map(_completion, several), return_exceptions=True):
+                if outcome is not None:
+                    raise outcome
+
+
+_shared_loops: dict[int, _Loop] = {}
+
+
+def _shared_loop() -> _Loop:
+    """Returns this process's loop for coroutines. Objects such as connection pools work on only one loop."""
+
+    def serve() -> None:
+        while True:
+            with contextlib.suppress(SystemExit, KeyboardInterrupt):  # A task's exception of these types ends a loop.
+                loop.run_forever()
+
+    if os.getpid() not in _shared_loops:
+        loop = asyncio.new_event_loop()
+        if _shared_loops.setdefault(os.getpid(), loop) is loop:
+            _in_new_thread(serve)
+        else:
+            loop.close()
+    return _shared_loops[os.getpid()]
+
+
+def _in_new_thread(task: Callable[[], None]) -> Future[None]:
+    """Unlike an executor's thread, this one does not keep the process alive."""
+    result: Future[None] = Future()
+    result.set_running_or_notify_cancel()
+
+    def run() -> None:
+        try:
+            task()
+            result.set_result(None)
+        except BaseException as error:
+            result.set_exception(error)
+
+    threading.Thread(target=run, name="minikafka", daemon=True).start()
+    return result
 
 
 class _Threads:
@@ -580,27 +967,40 @@ class _Threads:
     """
 
     def __init__(self) -> None:
-        self._tasks: SimpleQueue[tuple[Callable[[], Any], Callable[[Any], None]] | None] = SimpleQueue()
-        self._callbacks: SimpleQueue[Callable[[], None]] = SimpleQueue()
+        # gevent replaces queue.SimpleQueue, possibly after this module was imported.
+        self._tasks: queue.SimpleQueue[tuple[Callable[[], Any], Callable[[Any], None]] | None] = queue.SimpleQueue()
+        # Each callback comes with the number of threads that became idle.
+        self._callbacks: queue.SimpleQueue[tuple[Callable[[], None], int]] = queue.SimpleQueue()
         self._threads = self._busy = 0
 
     def start(self, task: Callable[[], Any], callback: Callable[[Any], None]) -> None:
         """The task must not raise an exception."""
         if self._busy == self._threads:
-            threading.Thread(target=self._serve, name="minikafka-worker", daemon=True).start()
+            try:
+                threading.Thread(target=self._serve, name="minikafka-worker", daemon=True).start()
+            except RuntimeError:
+                if threading.main_thread().is_alive():
+                    raise
+                # Python can refuse new threads at its exit, when the last jobs are handed back.
+                return self.post(callback, task())
             self._threads += 1
         self._busy += 1
         self._tasks.put((task, callback))
 
+    def post(self, callback: Callable[[Any], None], result: object) -> None:
+        """Hands over the result of a task that ran elsewhere. Any thread can call this."""
+        self._callbacks.put((partial(callback, result), 0))
+
     def wait(self, timeout: float) -> list[Callable[[], None]]:
         """Waits for a task to end, and returns the callbacks of all that have ended."""
         try:
-            callbacks = [self._callbacks.get(timeout=timeout)]
-        except Empty:
+            ended = [self._callbacks.get(timeout=timeout)]
+        except queue.Empty:
             return []
-        callbacks += [self._callbacks.get() for _ in range(self._callbacks.qsize())]
-        self._busy -= len(callbacks)
-        return callbacks
+        ended += [self._callbacks.get() for _ in range(self._callbacks.qsize())]
+        callbacks, idle_threads = zip(*ended, strict=True)
+        self._busy -= sum(idle_threads)
+        return list(callbacks)
 
     def close(self) -> None:
         for _ in range(self._threads):
@@ -608,23 +1008,96 @@ class _Threads:
 
     def _serve(self) -> None:
         for task, callback in iter(self._tasks.get, None):
-            self._callbacks.put(partial(callback, task()))
+            self._callbacks.put((partial(callback, task()), 1))
 
 
-@contextlib.contextmanager
-def _intercepted_signals() -> Iterator[list[int]]:
-    """Collects SIGTERM and SIGINT, and afterwards passes the first to the application's handler, if it has one."""
-    received: list[int] = []
-    is_main = threading.current_thread() is threading.main_thread()
-    numbers = (signal.SIGTERM, signal.SIGINT) if is_main else ()
-    previous = {number: signal.signal(number, lambda caught, _: received.append(caught)) for number in numbers}
-    try:
-        yield received
-    finally:
-        for number, handler in previous.items():
-            signal.signal(number, signal.SIG_DFL if handler is None else handler)
-    if received and callable(signal.getsignal(received[0])):
-        signal.raise_signal(received[0])
+class _Shutdown:
+    """Stops all of the process's workers at SIGTERM, at SIGINT, and at its exit.
+
+    Only the main thread can handle signals, so they are intercepted while it runs a worker. When all
+    workers have stopped, the application's own handler gets the signal.
+    """
+
+    _SIGNALS = (signal.SIGTERM, signal.SIGINT)
+
+    def __init__(self) -> None:
+        self._original_handlers: dict[int, Any] = {}
+        self._before_fork = threading.local()
+        self._reset()
+
+    def _reset(self) -> None:
+        self._workers: set[_Worker] = set()
+        self._workers_in_main_thread = 0
+        self._received: int | None = None
+        self._is_exiting = False
+
+    def run(self, worker: _Worker) -> None:
+        self._workers.add(worker)
+        try:
+            worker.run(lambda: self._received is not None or self._is_exiting)
+        finally:
+            self._workers.discard(worker)
+            if self._received is not None:
+                self._await_workers()
+
+    def at_exit(self) -> None:
+        """Lets the workers in daemon threads settle their jobs."""
+        self._is_exiting = True
+        self._await_workers()
+
+    def _await_workers(self) -> None:
+        while self._workers:
+            time.sleep(0.01)
+
+    @contextlib.contextmanager
+    def intercept_signals(self, loop: _Loop | None) -> Iterator[None]:
+        if threading.current_thread() is not threading.main_thread():
+            yield
+            return
+        if not self._workers_in_main_thread:
+            for number in self._SIGNALS:
+                self._original_handlers[number] = signal.signal(number, self._on_signal)
+        self._workers_in_main_thread += 1
+        received = None
+        try:
+            yield
+        finally:
+            self._workers_in_main_thread -= 1
+            if not self._workers_in_main_thread:
+                self._restore_handlers()
+                received, self._received = self._received, None
+        if received is None:
+            return
+        if callable(handler := signal.getsignal(received)):
+            handler(received, None)
+        elif loop:
+            # Other tasks, such as a server, must not keep the process alive. The code after `work` gets a second.
+            loop.call_later(1, signal.raise_signal, received)
+
+    def _on_signal(self, number: int, _: object) -> None:
+        self._received = self._received or number
+
+    def _restore_handlers(self) -> None:
+        while self._original_handlers:
+            number, handler = self._original_handlers.popitem()
+            if signal.getsignal(number) == self._on_signal:
+                signal.signal(number, signal.SIG_DFL if handler is None else handler)
+
+    def before_fork(self) -> None:
+        """Delays a child's signals until it has the original handlers. A process pool ends it with SIGTERM."""
+        self._before_fork.mask = signal.pthread_sigmask(signal.SIG_BLOCK, self._original_handlers)
+
+    def after_fork_in_parent(self) -> None:
+        signal.pthread_sigmask(signal.SIG_SETMASK, self._before_fork.mask)
+
+    def after_fork_in_child(self) -> None:
+        self._restore_handlers()
+        self._reset()
+        signal.pthread_sigmask(signal.SIG_SETMASK, self._before_fork.mask)
+
+
+_shutdown = _Shutdown()
+atexit.register(_shutdown.at_exit)
 
 
 # HTTP
@@ -635,10 +1108,16 @@ class _Reply:
     origin: str
     status: int  # 0 if there was no valid response.
     body: dict[str, Any]
+    is_own: bool = False  # Whether it is from minikafka, and not from a proxy.
     retry_after: float = 0
 
+    @property
+    def is_too_large(self) -> bool:
+        """Whether the request was too large for a slow link or for a proxy."""
+        return self.status == 408 or (self.status == 413 and not self.is_own)
+
     def error(self) -> QueueError:
-        message = self.body.get("message") or http.client.responses.get(self.status)
+        message = self.body.get("message") or http.client.responses.get(self.status, "Error")
         if not self.status:
             return QueueError(f"{self.origin}: {message}")
         return QueueError(f"{message} ({self.status} from {self.origin})", self.status)
@@ -648,82 +1127,111 @@ class _Broker:
     """One URL, and its idle connections."""
 
     def __init__(self, url: str, login: str | None, tls: Callable[[], ssl.SSLContext]) -> None:
-        parts = urlsplit(url)
-        if parts.scheme not in ("http", "https") or not parts.hostname:
-            raise ValueError("The URL must look like http://localhost:8080")
-        address = parts.netloc.rpartition("@")[2]
-        self.origin = f"{parts.scheme}://{address}"
+        parts = _split_url(url)
+        self._address = parts.netloc.rpartition("@")[2]
         self._prefix = parts.path.rstrip("/")
+        self.origin = f"{parts.scheme}://{self._address}"
+        self.url = self.origin + self._prefix
         login = login or (parts.username and unquote(f"{parts.username}:{parts.password or ''}"))
         self._basic = login and f"Basic {base64.b64encode(login.encode()).decode()}"
-        self._connect: Callable[[], http.client.HTTPConnection] = (
-            partial(http.client.HTTPSConnection, address, timeout=_SILENCE_S, context=tls())
-            if parts.scheme == "https"
-            else partial(http.client.HTTPConnection, address, timeout=_SILENCE_S)
-        )
+        self._tls = cache(tls) if parts.scheme == "https" else None
+        if self._tls:
+            self._tls()  # A wrong file fails now.
         self._idle: list[http.client.HTTPConnection] = []
         _reset_after_fork.add(self)
         weakref.finalize(self, _close_all, self._idle)
 
     def reset(self) -> None:
         _close_all(self._idle)
+        if self._tls:
+            self._tls.cache_clear()  # A web server's worker may let gevent replace the context's class.
 
-    def post(self, path: str, body: bytes, token: str | None) -> _Reply:
+    def request(self, path: str, body: bytes | None, token: str | None) -> _Reply:
         headers = {"Content-Type": "application/json"}
-        if authorization := f"Bearer {token}" if token else self._basic:
+        if authorization := _bearer(token) if token else self._basic:
             headers["Authorization"] = authorization
         try:
             connection, is_reused = self._idle.pop(), True
         except IndexError:
             connection, is_reused = self._connect(), False
         try:
-            connection.request("POST", self._prefix + path, body, headers)
+            # A server that refuses a large body can respond and close before it has read all of it.
+            with contextlib.suppress(BrokenPipeError, ConnectionResetError):
+                connection.request("POST" if body else "GET", self._prefix + path, body, headers)
+            if connection.sock is None:
+                raise ConnectionResetError("The connection was reset")
             response = connection.getresponse()
             content = _parse_json(response.read())
         except Exception as error:
             connection.close()
             # The broker or a proxy has closed an idle connection.
             if is_reused and isinstance(error, ConnectionError | ssl.SSLEOFError):
-                return self.post(path, body, token)
+                return self.request(path, body, token)
             raise
         self._idle.append(connection)
-        if response.status == 200 and not isinstance(content.get("jobs"), list):
+        if response.status == 200 and not isinstance(content.get("jobs" if body else "topics"), list | dict):
             raise QueueError("The response is not from minikafka")
+        is_own = response.status == 200 or isinstance(content.get("message"), str)
         retry_after = response.getheader("Retry-After", "")
-        return _Reply(self.origin, response.status, content, int(retry_after) if retry_after.isdecimal() else 0)
+        pause = int(retry_after) if retry_after.isdecimal() else 0
+        return _Reply(self.origin, response.status, content, is_own, pause)
+
+    def _connect(self) -> http.client.HTTPConnection:
+        if self._tls:
+            return http.client.HTTPSConnection(self._address, timeout=_SILENCE_S, context=self._tls())
+        return http.client.HTTPConnection(self._address, timeout=_SILENCE_S)
 
 
 class _Connection:
-    """Posts JSON to one of the brokers, and changes to the next when that one fails."""
+    """Sends requests to one of the brokers, and changes to the next when that one fails."""
 
-    def __init__(
-        self,
-        brokers: list[_Broker],
-        token: str | Callable[[], str] | None,
-        on_error: Callable[[BaseException, Job | None], object],
-    ) -> None:
-        self._brokers = brokers
+    # What has responded at each URL, to any queue of this process.
+    _responders: ClassVar[dict[str, Literal["proxy", "minikafka"]]] = {}
+
+    def __init__(self, urls: Sequence[str], options: QueueOptions) -> None:
+        if not urls:
+            raise ValueError("A queue needs a URL")
+        user = options.get("user")
+        login = user and f"{user}:{options.get('password', '')}"
+        tls = partial(_tls_context, options.get("ca_file"), options.get("cert_file"), options.get("key_file"))
+        self._brokers = [_Broker(url, login, tls) for url in urls]
         self._current = 0
-        self._token = token
-        self._on_error = on_error
-        self.has_responded = False
+        self._token = options.get("token")
+        self._on_error = options.get("on_error") or _log_error
+        self.loop: _Loop | None = None  # Where an AsyncQueue was last used.
+
+    @property
+    def has_responded(self) -> bool:
+        return any(broker.url in self._responders for broker in self._brokers)
+
+    @property
+    def has_reached_broker(self) -> bool:
+        return any(self._responders.get(broker.url) == "minikafka" for broker in self._brokers)
 
     def report(self, error: BaseException, job: Job | None = None) -> None:
+        async def complete(result: Awaitable[object]) -> None:
+            try:
+                await result
+            except Exception as failure:
+                _log_error(failure, job)
+
         try:
-            self._on_error(error, job)
+            if inspect.isawaitable(result := self._on_error(error, job)):
+                asyncio.run_coroutine_threadsafe(complete(result), self.loop or _shared_loop())
         except Exception as failure:
             _log_error(failure, job)
 
-    def post(self, path: str, body: bytes) -> _Reply:
-        """Never raises an exception."""
+    def request(self, path: str, body: bytes | None = None) -> _Reply:
+        """Sends a POST with the body, or else a GET. Never raises an exception."""
         index = self._current
         broker = self._brokers[index]
         try:
-            reply = broker.post(path, body, self._token() if callable(self._token) else self._token)
-            self.has_responded = True
+            reply = broker.request(path, body, self._token() if callable(self._token) else self._token)
+            if reply.is_own or broker.url not in self._responders:
+                self._responders[broker.url] = "minikafka" if reply.is_own else "proxy"
         except Exception as error:
-            reply = _Reply(broker.origin, 0, {"message": str(error) or repr(error)})
-        if reply.status == 0 or reply.status >= 500:
+            reply = _Reply(broker.origin, 0, {"message": _describe(error)})
+        if not reply.is_own or reply.status >= 500:
             self._current = (index + 1) % len(self._brokers)
         return reply
 
@@ -739,21 +1247,48 @@ class _Retries:
 
     def reset(self) -> None:
         self._since = math.inf
+        self._denied_since = math.inf  # Since when a proxy has denied every request.
         self._backoff = 0.05
 
-    def pause_after(self, reply: _Reply) -> float:
+    def pause_after(self, reply: _Reply, *, quietly: bool = False) -> float:
         """Returns the seconds until the next try, or raises the reply's error."""
         now = time.monotonic()
         self._since = min(self._since, now)
-        limit = self._limit if self._connection.has_responded else _FIRST_CONTACT_S
-        if reply.status not in (0, 408, 429, 500, 502, 503, 504) or now - self._since > limit:
+        is_denial = not reply.is_own and reply.status in (401, 403, 404)
+        self._denied_since = min(self._denied_since, now) if is_denial else math.inf
+        if self._is_final(reply, now):
             raise reply.error()
-        if now - self._reported_at > 30:
+        if not quietly and now - self._reported_at > 30:
             self._reported_at = now
             self._connection.report(QueueError(f"Retrying: {reply.error()}", reply.status or None))
         self._backoff = min(self._backoff * 2, 1)
         # The random part spreads the clients that a restart has disconnected together.
         return min(reply.retry_after or self._backoff * random.uniform(0.5, 1), _MAX_PAUSE_S)
+
+    def _is_final(self, reply: _Reply, now: float) -> bool:
+        # While its broker restarts, a proxy can respond with any status.
+        may_be_restart = not reply.is_own and self._connection.has_reached_broker
+        is_temporary = reply.status in (0, 408, 429) or reply.status >= 500 or may_be_restart
+        limit = self._limit if self._connection.has_responded else _FIRST_CONTACT_S
+        return not is_temporary or now - self._since > limit or now - self._denied_since > _SEND_RETRY_S
+
+
+def _split_url(url: str) -> SplitResult:
+    """The error of `urlsplit` can quote the password, so it is dropped."""
+    with contextlib.suppress(ValueError):
+        parts = urlsplit(url)
+        # After an unescaped / ? or # in a password, its first part would be logged as the address.
+        has_split_login = "@" in parts.path + parts.query + parts.fragment
+        if parts.scheme in ("http", "https") and parts.hostname and parts.port != 0 and not has_split_login:
+            return parts
+    raise ValueError("The URL must look like http://localhost:8080, and a login in it must be percent-encoded")
+
+
+def _bearer(token: str) -> str:
+    """The error of `http.client` for a bad header would quote the token."""
+    if not token.strip().isprintable():
+        raise ValueError("The token contains a control character")
+    return f"Bearer {token.strip()}"
 
 
 def _tls_context(
@@ -777,10 +1312,42 @@ def _close_all(connections: list[http.client.HTTPConnection]) -> None:
 
 def _log_error(error: BaseException, job: Job | None) -> None:
     source = f"minikafka: job {job.partition}:{job.offset}, attempt {job.attempt}" if job else "minikafka"
-    _log.warning("%s: %s", source, error, exc_info=None if isinstance(error, QueueError | Reject) else error)
+    if isinstance(error, QueueError | Reject):
+        _log.warning("%s: %s", source, error)
+    else:
+        _log.warning("%s: %s", source, _describe(error), exc_info=error)
 
 
 # Helpers
+
+
+def _check_options(call: str, options: Iterable[str]) -> None:
+    """An ignored option could run a job too early or twice, so an unknown one is refused."""
+    for name in options:
+        if name not in _OPTIONS[call]:
+            hint = f"ours is {_OUR_NAMES[name]}" if name in _OUR_NAMES else f"it has {', '.join(_OPTIONS[call])}"
+            raise TypeError(f"{call} has no option '{name}'; {hint}")
+
+
+_UNITS = {"d|days?": 86400, "h|hours?": 3600, "m|mins?|minutes?": 60, "s|secs?|seconds?": 1, "ms": 0.001}
+_DURATION = re.compile(r"\+?(?=\d)" + "".join(rf"(?:(\d+(?:\.\d+)?) ?(?:{unit}) ?)?" for unit in _UNITS))
+
+
+def _seconds(what: str, duration: Duration) -> float:
+    if isinstance(duration, str) and (parts := _DURATION.fullmatch(duration)):
+        return sum(float(number or 0) * unit for number, unit in zip(parts.groups(), _UNITS.values(), strict=True))
+    seconds = duration.total_seconds() if isinstance(duration, timedelta) else duration
+    if isinstance(seconds, int | float) and seconds >= 0:
+        return seconds
+    raise ValueError(f'{what} must be seconds, a timedelta or text such as "30s", not {duration!r}')
+
+
+def _timeout_seconds(timeout: Duration | None) -> float | None:
+    if timeout is None:
+        return None
+    if not (seconds := _seconds("timeout", timeout)):
+        raise ValueError("timeout must be positive; None turns it off")
+    return seconds if seconds < threading.TIMEOUT_MAX else None
 
 
 def _parse_json(content: bytes) -> dict[str, Any]:
@@ -803,9 +1370,12 @@ _reset_after_fork: weakref.WeakSet[_Sender | _Broker] = weakref.WeakSet()
 
 
 def _after_fork() -> None:
+    _shutdown.after_fork_in_child()
     for inherited in _reset_after_fork:
         inherited.reset()
 
 
 if hasattr(os, "register_at_fork"):
-    os.register_at_fork(after_in_child=_after_fork)
+    os.register_at_fork(
+        before=_shutdown.before_fork, after_in_parent=_shutdown.after_fork_in_parent, after_in_child=_after_fork
+    )

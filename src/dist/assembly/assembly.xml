@@ -46,6 +46,9 @@
         <include>deploy/**</include>
         <include>proto/**</include>
         <include>src/clients/minikafka.*</include>
+        <include>src/clients/package.json</include>
+        <include>src/clients/pyproject.toml</include>
+        <include>src/clients/py.typed</include>
         <!-- The manual links to these. -->
         <include>src/*/src/main/java/**</include>
         <include>src/test-data/golden/**</include>

@@ -95,7 +95,7 @@ class ClientLoginIT {
         var wrongPassword = send(language, Map.of("url", url("admin:guess@")));
         var noRight = start(language, Map.of("token", issuer.token("alice"), "group", "mailers"))) {
       assertContains("(401 from " + url(""), wrongPassword.finish().events("failed"));
-      assertEquals(List.of(), wrongPassword.events("error"), "retries");
+      assertEquals(List.of(), wrongPassword.retries());
       assertFalse(wrongPassword.toString().contains("guess"));
       assertContains("(403 from ", noRight.awaitExit(1));
       assertContains("certificate", wrongCa.finish().events("failed"));

@@ -9,7 +9,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.minikafka.interop.clients.Program;
 import io.minikafka.suite.Poll;
+import io.minikafka.suite.TestTools;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -27,18 +29,27 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  */
 final class ClientProcess implements AutoCloseable {
   static final ObjectMapper JSON = new ObjectMapper();
+  static final Path CLIENTS =
+      Path.of(System.getProperty("clients", "src/clients")).toAbsolutePath();
 
   enum Language {
     NODE,
     PYTHON,
-    NEWER_PYTHON;
+    NEWEST_PYTHON;
 
-    Program driver() throws InterruptedException {
-      return switch (this) {
-        case NODE -> Program.node("jobs/driver.mjs", "node:http");
-        case PYTHON -> Program.python("jobs/driver.py", "ssl");
-        case NEWER_PYTHON -> Program.condaPython("jobs/driver.py", "ssl");
-      };
+    private static final String OLDEST_PYTHON =
+        System.getProperty("interop.python", "/usr/bin/python3");
+
+    /** Returns a program in {@code programs/jobs}. */
+    Program program(String name) {
+      String path = "src/system-tests/programs/jobs/" + name;
+      return new Program(
+          switch (this) {
+            case NODE -> List.of(TestTools.require("node").toString(), path + ".mjs");
+            case PYTHON -> List.of(OLDEST_PYTHON, "-Xutf8", path + ".py");
+            case NEWEST_PYTHON ->
+                List.of(TestTools.require("newest-python").toString(), "-Xutf8", path + ".py");
+          });
     }
   }
 
@@ -48,10 +59,17 @@ final class ClientProcess implements AutoCloseable {
   private final Queue<String> otherLines = new ConcurrentLinkedQueue<>();
 
   ClientProcess(Language language, Map<String, ?> options) throws Exception {
-    var command =
-        new ProcessBuilder(language.driver().with(JSON.writeValueAsString(options)).command());
-    command.environment().put("PYTHONPATH", "src/clients");
+    this(language.program("driver").with(JSON.writeValueAsString(options)).command(), Map.of());
+  }
+
+  /** Starts another program that uses a client. */
+  ClientProcess(List<String> words, Map<String, String> environment) throws IOException {
+    var command = new ProcessBuilder(words);
+    command.environment().put("CLIENTS", CLIENTS.toString());
+    command.environment().put("PYTHONPATH", CLIENTS.toString());
+    command.environment().put("PYTHONPYCACHEPREFIX", "target/pycache");
     command.environment().put("NODE_OPTIONS", "--max-old-space-size=128");
+    command.environment().putAll(environment);
     process = command.redirectErrorStream(true).start();
     reader =
         Thread.ofPlatform()
@@ -61,7 +79,12 @@ final class ClientProcess implements AutoCloseable {
 
   private void onLine(String line) {
     try {
-      events.add(JSON.readTree(line));
+      JsonNode event = JSON.readTree(line);
+      if (event.has("event")) {
+        events.add(event);
+      } else {
+        otherLines.add(line);
+      }
     } catch (IOException notAnEvent) {
       otherLines.add(line);
     }
@@ -98,6 +121,16 @@ final class ClientProcess implements AutoCloseable {
 
   List<JsonNode> events(String type) {
     return events.stream().filter(event -> event.path("event").asText().equals(type)).toList();
+  }
+
+  /** Returns the output that is not an event. */
+  List<String> lines() {
+    return List.copyOf(otherLines);
+  }
+
+  /** Returns the reports of retried requests. */
+  List<String> retries() {
+    return values("error", "message").stream().filter(text -> text.startsWith("Retrying")).toList();
   }
 
   /** Returns one field of each event of this type. */
@@ -138,6 +171,8 @@ final class ClientProcess implements AutoCloseable {
 
   @Override
   public void close() {
+    List<ProcessHandle> children = process.descendants().toList();
     process.toHandle().destroyForcibly();
+    children.forEach(ProcessHandle::destroyForcibly);
   }
 }

@@ -86,7 +86,7 @@ abstract class ClientRig {
     return proxy.forward(new JobProxy.Request(URI.create("/v1/" + path), body)).status();
   }
 
-  static String run(String command) throws IOException {
+  static synchronized String run(String command) throws IOException {
     var result =
         WarmCommands.run((command + " --admin 127.0.0.1:" + broker.httpPort()).split(" ", -1));
     assertEquals(0, result.exitCode(), result::err);

@@ -175,7 +175,7 @@ class ClientSendIT extends ClientRig {
 
     assertContains("must look like", sender(Map.of("url", "localhost:8080")).awaitExit(1));
     assertContains("mials", noTopic.finish().events("failed"));
-    assertEquals(List.of(), noTopic.events("error"), "retries");
+    assertEquals(List.of(), noTopic.retries());
     assertContains(unused, noBroker.finish().events("failed"));
     assertContains("QueueError: " + unused, noBrokerForWork.awaitExit(1));
     assertEquals(1, dataPort.finish().events("failed").size());

@@ -115,7 +115,8 @@ class ClientWorkIT extends ClientRig {
     worker.awaitExit(language == Language.NODE ? 143 : 0);
     assertEquals(1, worker.events("stopped").size());
     assertEquals(1, worker.events("started").size());
-    assertNextJobsAreFirstAttempts("0:0", "0:1");
+    assertEquals(1, proxy.bodiesWith("\"delayMs\":10000").size(), "the long job is snoozed");
+    assertNextJobsAreFirstAttempts("0:1");
   }
 
   @Test

@@ -20,7 +20,11 @@ import java.util.concurrent.Executors;
 
 /** Stands between a client and a broker on loopback, to record requests and to inject faults. */
 final class JobProxy implements AutoCloseable {
-  record Request(URI uri, String body) {}
+  record Request(String method, URI uri, String body) {
+    Request(URI uri, String body) {
+      this("POST", uri, body);
+    }
+  }
 
   record Response(int status, String body) {
     /** Closes the connection instead. */
@@ -38,6 +42,7 @@ final class JobProxy implements AutoCloseable {
   private final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
   private final String broker;
   private final HttpServer server;
+  private volatile Fault otherwise = this::forward;
 
   JobProxy(String broker) throws IOException {
     this.broker = broker;
@@ -56,6 +61,11 @@ final class JobProxy implements AutoCloseable {
     faults.addAll(List.of(next));
   }
 
+  /** Handles every request for which no fault was injected. */
+  void intercept(Fault fault) {
+    otherwise = fault;
+  }
+
   List<String> bodiesWith(String text) {
     return requests.stream().map(Request::body).filter(body -> body.contains(text)).toList();
   }
@@ -64,7 +74,7 @@ final class JobProxy implements AutoCloseable {
     var response =
         http.send(
             HttpRequest.newBuilder(URI.create(broker + request.uri()))
-                .POST(BodyPublishers.ofString(request.body()))
+                .method(request.method(), BodyPublishers.ofString(request.body()))
                 .build(),
             BodyHandlers.ofString());
     return new Response(response.statusCode(), response.body());
@@ -73,12 +83,14 @@ final class JobProxy implements AutoCloseable {
   private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       var body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
-      var request = new Request(exchange.getRequestURI(), body);
+      var request = new Request(exchange.getRequestMethod(), exchange.getRequestURI(), body);
       Fault fault = faults.poll();
       requests.add(request);
-      Response response = fault == null ? forward(request) : fault.apply(request);
+      Response response = (fault == null ? otherwise : fault).apply(request);
       if (!response.equals(Response.NONE)) {
         byte[] bytes = response.body().getBytes(UTF_8);
+        // Many proxies send this hint, and Node's agent derives a timeout from it.
+        exchange.getResponseHeaders().set("Keep-Alive", "timeout=5");
         exchange.sendResponseHeaders(response.status(), bytes.length);
         exchange.getResponseBody().write(bytes);
       }

@@ -50,7 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Chaos
 @Timeout(900)
 class SharedQueueFailoverIT {
-  private static final List<Language> LANGUAGES = List.of(Language.NODE, Language.NEWER_PYTHON);
+  private static final List<Language> LANGUAGES = List.of(Language.NODE, Language.NEWEST_PYTHON);
   private static final int CONCURRENCY = 16;
 
   /** One delivery of a job. Its worker may not know whether the broker has stored the accept. */

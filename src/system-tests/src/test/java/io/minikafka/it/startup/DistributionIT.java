@@ -35,8 +35,10 @@ class DistributionIT {
     Path home = Files.createDirectory(dir.resolve("my apps"));
     run("tar", "-xzf", PREFIX + ".tar.gz", "-C", home.toString());
     Path program = home.resolve(Path.of(PREFIX).getFileName()).resolve("bin/minikafka");
-    for (String client : List.of("src/clients/minikafka.mjs", "src/clients/minikafka.py")) {
-      assertEquals(-1, Files.mismatch(Path.of(client), program.resolveSibling("../" + client)));
+    try (var clients = Files.list(Path.of("src/clients"))) {
+      for (Path file : clients.filter(Files::isRegularFile).toList()) {
+        assertEquals(-1, Files.mismatch(file, program.resolveSibling("../" + file)));
+      }
     }
     String link = Files.createSymbolicLink(dir.resolve("link"), program).toString();
     Path input = Files.writeString(dir.resolve("input"), "hello\n");
