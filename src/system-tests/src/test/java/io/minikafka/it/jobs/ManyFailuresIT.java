@@ -113,7 +113,10 @@ class ManyFailuresIT {
   @Test
   void redriveWithoutWorkersEndsAndSaysHowManyRemain() throws Exception {
     rejectEveryOther(12_000);
-    Launcher.Result result = run("group redrive hooks --yes");
+    // It needs a process of its own, because WarmCommands ends a command after a minute.
+    Launcher.Result result =
+        Launcher.run(
+            "group", "redrive", "hooks", "--yes", "--admin", "127.0.0.1:" + broker.httpPort());
     assertEquals(1, result.exitCode());
     assertTrue(result.err().contains("sent 5,000 dead letters back"), result::err);
     assertTrue(
