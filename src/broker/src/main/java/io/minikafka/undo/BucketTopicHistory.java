@@ -186,7 +186,8 @@ public final class BucketTopicHistory implements TopicHistory {
       Caller caller, Request request, RestoreFeed feed, Audit.Change change) {
     try (var _ = backup.pin()) {
       Outcome outcome =
-          new TopicRestore(engine, history, captures, access, request, feed).run(uncaptured);
+          new TopicRestore(engine, history, captures, access, request, feed)
+              .run(caller, uncaptured);
       if (!request.validateOnly()) {
         audit(caller, outcome);
         change.applied(event -> describe(event, outcome));

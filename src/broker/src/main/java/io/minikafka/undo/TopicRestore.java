@@ -7,9 +7,11 @@ import io.minikafka.Counted;
 import io.minikafka.Timers;
 import io.minikafka.TopicIds;
 import io.minikafka.broker.schedule.MarkLog;
+import io.minikafka.broker.topics.ScheduleRights;
 import io.minikafka.broker.topics.TopicHistory.Outcome;
 import io.minikafka.broker.topics.TopicHistory.Request;
 import io.minikafka.broker.topics.TopicHistory.SuspendedSetting;
+import io.minikafka.caller.Caller;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.RestoreOffsets;
 import io.minikafka.group.result.GroupResult;
@@ -22,11 +24,13 @@ import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import io.minikafka.security.acl.Access;
 import io.minikafka.security.acl.TopicOrigin;
 import io.minikafka.security.acl.TopicOrigins;
 import io.minikafka.text.Listing;
 import io.minikafka.text.LossAdvice;
 import io.minikafka.topic.SavedCatalog;
+import io.minikafka.topic.ScheduleLink;
 import io.minikafka.topic.SchedulePauses;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.Topic;
@@ -110,7 +114,7 @@ final class TopicRestore {
     this.feed = feed;
   }
 
-  Outcome run(UncapturedDeletions uncaptured) throws IOException {
+  Outcome run(Caller caller, UncapturedDeletions uncaptured) throws IOException {
     List<SavedTopic> points = new ArrayList<>();
     List<HistoryEntry> unreadable =
         history.forEach(one -> {
@@ -138,6 +142,7 @@ final class TopicRestore {
     var draft =
         new TopicEntry(
             request.target(), new UUID(0, 0), saved.partitions(), saved.ownAs(request.target()));
+    checkRights(caller, draft);
     if (draft.own().isSchedule()) {
       orThrow(topics.staged().checkSchedule(draft).join());
     }
@@ -166,6 +171,7 @@ final class TopicRestore {
     if (saved.own().scheduleTarget().isPresent()) {
       notes.add(scheduleNote(saved, paused));
     }
+    linkNote(saved, draft).ifPresent(notes::add);
     requireAccepted();
     knownLosses = List.copyOf(losses);
     requirePreviewed(point, live);
@@ -277,6 +283,39 @@ final class TopicRestore {
         ? "the schedule is paused, and has the jobs that waited at this point; "
             + SchedulePauses.resumeAdvice(saved.name())
         : "the topic is a schedule; the jobs that have fallen due since its deletion run now";
+  }
+
+  /** A queue and its schedule are deleted together, but each has its own restore. */
+  private Optional<String> linkNote(TopicEntry saved, TopicEntry restored) {
+    if (ScheduleLink.of(saved).isPresent() && ScheduleLink.of(restored).isEmpty()) {
+      return Optional.of("the copy has no schedule.topic, so it refuses delayed jobs");
+    }
+    Optional<String> missingTarget =
+        restored
+            .own()
+            .scheduleTarget()
+            .filter(target -> topics.topic(target).isEmpty())
+            .map(target -> "its target does not exist; to restore it too: " + command(target));
+    return ScheduleLink.of(restored)
+        .map(ScheduleLink::schedule)
+        .filter(schedule -> topics.topic(schedule).isEmpty())
+        .map(schedule ->
+            "the queue refuses delayed jobs until its schedule is restored too: "
+                + command(schedule))
+        .or(() -> missingTarget);
+  }
+
+  private static String command(String topic) {
+    return "minikafka topic restore " + (topic.startsWith("-") ? "-- " : "") + topic;
+  }
+
+  private void checkRights(Caller caller, TopicEntry restored) throws RefusedException {
+    Access who =
+        caller.equals(Caller.BROKER) ? Access.UNRESTRICTED : engine.security().access(caller);
+    Optional<Refusal> denial = new ScheduleRights(topics, who).checkRestore(restored);
+    if (denial.isPresent()) {
+      throw new RefusedException(denial.get().error(), denial.get().message());
+    }
   }
 
   private void checkReplacedSchedule(TopicEntry saved, Optional<Topic> live)

@@ -27,6 +27,6 @@ public record TopicEntry(String name, UUID id, int partitions, TopicSettings own
 
   /** The overrides for restoring this topic under a name. Under another name, it is a copy. */
   public TopicSettings ownAs(String restoredName) {
-    return restoredName.equals(name) ? own : own.forCopy();
+    return restoredName.equals(name) ? own : ScheduleLink.removeFrom(own.forCopy());
   }
 }

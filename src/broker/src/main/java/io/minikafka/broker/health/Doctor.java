@@ -19,12 +19,16 @@ import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.security.acl.Access;
 import io.minikafka.security.acl.Operation;
+import io.minikafka.topic.ScheduleLink;
+import io.minikafka.topic.Topic;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -79,13 +83,7 @@ public final class Doctor {
     add(Check.TRANSACTIONS, clients::transactions);
     add(Check.CLIENTS, ifAllowed(DESCRIBE, clients::connections));
     add(Check.DEAD_LETTERS, ifAllowed(DESCRIBE, own), _ -> clients.deadLetters());
-    List<ScheduleStatus> schedules =
-        sources.topics().stream()
-            .flatMap(topic -> controls.topics().scheduleStatus(topic.id()).stream())
-            .toList();
-    if (!schedules.isEmpty()) {
-      add(Check.SCHEDULES, own, _ -> ScheduleChecks.check(schedules, sources.now(), access));
-    }
+    checkSchedules(own);
     add(Check.BACKUP, ifAllowed(DESCRIBE, own), _ -> StorageChecks.backup(controls, sources));
 
     var security =
@@ -135,6 +133,29 @@ public final class Doctor {
         Check.LIMITS,
         ifAllowed(DESCRIBE, () -> sources.highLimits().thenApply(Result::done)),
         high -> LimitChecks.check(high, sources.readings(), access));
+  }
+
+  private void checkSchedules(Source<HealthSources> own) {
+    Map<String, Topic> topics = new TreeMap<>();
+    sources.topics().forEach(topic -> topics.put(topic.name(), topic));
+    List<ScheduleStatus> schedules =
+        topics.values().stream()
+            .flatMap(topic -> controls.topics().scheduleStatus(topic.id()).stream())
+            .toList();
+    List<ScheduleLink> links =
+        topics.values().stream().flatMap(topic -> ScheduleLink.of(topic.entry()).stream()).toList();
+    if (schedules.isEmpty() && links.isEmpty()) {
+      return;
+    }
+    add(
+        Check.SCHEDULES,
+        own,
+        _ -> {
+          var found = new ArrayList<>(ScheduleChecks.check(schedules, sources.now(), access));
+          found.addAll(
+              ScheduleChecks.links(links, name -> Optional.ofNullable(topics.get(name)), access));
+          return found;
+        });
   }
 
   private void checkStorage(Optional<ClusterAdministration> cluster, boolean probe) {

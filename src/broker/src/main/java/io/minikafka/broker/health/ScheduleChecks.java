@@ -6,10 +6,13 @@ import static io.minikafka.security.acl.ResourceType.TOPIC;
 import io.minikafka.broker.schedule.ScheduleStatus;
 import io.minikafka.security.acl.Access;
 import io.minikafka.text.Amounts;
+import io.minikafka.topic.ScheduleLink;
+import io.minikafka.topic.Topic;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Reports the schedules that do not deliver their jobs on time, or will not. */
 final class ScheduleChecks {
@@ -28,6 +31,33 @@ final class ScheduleChecks {
                     .flatMap(found ->
                         found.shownTo(
                             access, access.allows(DESCRIBE_CONFIGS, TOPIC, status.name())))));
+  }
+
+  /** Reports the queues that refuse delayed jobs. */
+  static List<Finding> links(
+      List<ScheduleLink> links, Function<String, Optional<Topic>> topics, Access access) {
+    return Finding.summarize(
+        links.stream()
+            .flatMap(link ->
+                link.problem(topics).stream()
+                    .map(why -> refusesDelayedJobs(link, why, topics.apply(link.schedule())))
+                    .flatMap(found ->
+                        found.shownTo(
+                            access,
+                            access.allows(DESCRIBE_CONFIGS, TOPIC, link.queue())
+                                && access.seesTopic(link.schedule())))));
+  }
+
+  private static Finding refusesDelayedJobs(
+      ScheduleLink link, String why, Optional<Topic> schedule) {
+    String fix =
+        schedule.isEmpty()
+            ? "Restore the schedule, or run 'minikafka topic create %s --config schedule.target.topic=%s'."
+                .formatted(link.schedule(), link.queue())
+            : "Set its schedule.topic to a schedule whose target is '%s'.".formatted(link.queue());
+    return Check.SCHEDULES
+        .risky("Queue '%s' refuses delayed jobs, because %s.".formatted(link.queue(), why), fix)
+        .about(link.queue());
   }
 
   private static Optional<Finding> finding(ScheduleStatus status, Instant now) {

@@ -6,6 +6,7 @@ import static io.minikafka.security.acl.ResourceType.TOPIC;
 import io.minikafka.broker.schedule.ScheduleStatus;
 import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.security.acl.Access;
+import io.minikafka.topic.ScheduleLink;
 import io.minikafka.topic.SchedulePauses;
 import io.minikafka.topic.ScheduleRules;
 import io.minikafka.topic.Topic;
@@ -120,8 +121,13 @@ public final class ScheduleWarnings {
                     .formatted(topic.name(), target));
     Optional<String> schemas =
         topic.own().scheduleTarget().flatMap(next -> lostSchemas(topic.name(), Optional.of(next)));
+    Optional<String> brokenLink =
+        ScheduleLink.of(topic)
+            .filter(link -> access.seesTopic(link.schedule()))
+            .flatMap(link -> link.problem(topics::topic))
+            .map(why -> "'%s' refuses delayed jobs while %s".formatted(topic.name(), why));
     return Stream.concat(
-            Stream.concat(missingTarget.stream(), schemas.stream()),
+            Stream.of(missingTarget, schemas, brokenLink).flatMap(Optional::stream),
             ScheduleRules.targetError(topic).stream()
                 .flatMap(error -> blocked(topic.name(), "while " + error)))
         .toList();

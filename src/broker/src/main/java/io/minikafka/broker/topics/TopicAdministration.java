@@ -1,9 +1,5 @@
 package io.minikafka.broker.topics;
 
-import static io.minikafka.security.acl.Operation.READ;
-import static io.minikafka.security.acl.Operation.WRITE;
-import static io.minikafka.security.acl.ResourceType.TOPIC;
-
 import io.minikafka.Counted;
 import io.minikafka.Timers;
 import io.minikafka.audit.Audit;
@@ -22,8 +18,8 @@ import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.acl.Access;
 import io.minikafka.topic.DynamicDefaults;
+import io.minikafka.topic.ScheduleLink;
 import io.minikafka.topic.SettingChange;
-import io.minikafka.topic.SettingKey;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
 import io.minikafka.topic.TopicPrecondition;
@@ -189,7 +185,7 @@ public final class TopicAdministration {
                 validateOnly,
                 () -> null,
                 entry -> change.applied(event -> TopicChangeEvents.describe(event, null, entry)),
-                checkTarget(caller, name, settings)
+                checkLinks(caller, name, TopicSettings.NONE, settings)
                     .compose(_ -> topics.create(name, partitions, settings, validateOnly))));
   }
 
@@ -511,7 +507,7 @@ public final class TopicAdministration {
         name,
         validateOnly,
         before ->
-            checkTarget(caller, name, changes)
+            checkLinks(caller, name, ownSettings(name), changes)
                 .compose(_ ->
                     mayConvert
                         ? alterOrConvert(name, expected, changes, validateOnly, before)
@@ -724,18 +720,24 @@ public final class TopicAdministration {
                 value, scheduleWarnings.apply(value), undoWarning.toString(), hasHistory()));
   }
 
-  /** A new target moves a schedule's records there, so the caller must be allowed to do that. */
-  private Result<Boolean> checkTarget(Caller caller, String name, List<SettingChange> changes) {
-    Access who = accessOf(caller);
-    Optional<String> current = topics.scheduleTarget(name);
-    return changes.stream()
-        .filter(change -> change.key().equals(SettingKey.SCHEDULE_TARGET_TOPIC.key()))
-        .flatMap(change -> change.value().stream())
-        .filter(target -> !target.isEmpty() && !current.equals(Optional.of(target)))
-        .findFirst()
-        .flatMap(target -> who.check(WRITE, TOPIC, target).or(() -> who.check(READ, TOPIC, name)))
+  /**
+   * Checks what concerns a schedule's target or a queue's schedule. Other invalid changes pass,
+   * because {@link Topics} refuses them.
+   */
+  private Result<Boolean> checkLinks(
+      Caller caller, String name, TopicSettings before, List<SettingChange> changes) {
+    return new ScheduleRights(topics, accessOf(caller))
+        .check(name, changes)
+        .or(() ->
+            before.with(changes) instanceof Result.Done<TopicSettings>(var after)
+                ? ScheduleLink.check(name, after)
+                : Optional.empty())
         .map(Result::<Boolean>refused)
         .orElse(Result.done(true));
+  }
+
+  private TopicSettings ownSettings(String name) {
+    return topics.topic(name).map(topic -> topic.entry().own()).orElse(TopicSettings.NONE);
   }
 
   private Access accessOf(Caller caller) {
