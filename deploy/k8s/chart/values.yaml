@@ -173,7 +173,7 @@ apply:
   # file: |
   #   topics:
   #     - {name: orders, partitions: 6}
-  #     - {name: orders.later, config: {schedule.target.topic: orders}}
+  #     - {name: mails, queue: true}
   #   groups:
   #     - {name: mailers, topics: [orders], start: earliest}
   # The contents of the schema files that it names, by file name.

@@ -7,6 +7,7 @@ import io.minikafka.group.TopicsView;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import io.minikafka.topic.ScheduleLink;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
@@ -39,7 +40,11 @@ public final class GroupTopics implements Dependencies.Topics {
         topics.topics().stream()
             .map(topic ->
                 new TopicsView.TopicView(
-                    topic.name(), topic.id(), topic.partitions().size(), !topic.isConsumable()))
+                    topic.name(),
+                    topic.id(),
+                    topic.partitions().size(),
+                    !topic.isConsumable(),
+                    ScheduleLink.of(topic.entry()).isPresent()))
             .toList());
   }
 

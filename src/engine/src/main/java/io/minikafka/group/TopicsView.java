@@ -28,8 +28,13 @@ public final class TopicsView {
    * A topic.
    *
    * @param internal the broker's own: never assigned to a member, never committed to
+   * @param isQueue whether it has {@code schedule.topic}, as a topic created as a queue has
    */
-  public record TopicView(String name, UUID id, int partitions, boolean internal) {
+  public record TopicView(String name, UUID id, int partitions, boolean internal, boolean isQueue) {
+    public TopicView(String name, UUID id, int partitions, boolean internal) {
+      this(name, id, partitions, internal, false);
+    }
+
     /** False also for the audit trail, which patterns and share groups leave out. */
     public boolean isOrdinary() {
       return !internal && !Names.isInternal(name);

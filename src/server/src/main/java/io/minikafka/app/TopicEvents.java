@@ -5,6 +5,7 @@ import io.minikafka.broker.share.ShareFetches;
 import io.minikafka.monitoring.PartitionMeters;
 import io.minikafka.monitoring.TopicMeters;
 import io.minikafka.partition.Partition;
+import io.minikafka.topic.ScheduleLink;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicListener;
 import java.util.function.Consumer;
@@ -38,9 +39,11 @@ record TopicEvents(
   @Override
   public void onChanged(Topic before, Topic after) {
     tellSchedules.accept(after);
-    // Both go through all topics and ignore configs, which a new default changes for every topic.
+    // Both go through all topics, so a new default, which changes every topic, must not call them.
     if (before.partitions().size() != after.partitions().size()) {
       meters.onChanged(before, after);
+      tellGroups.run();
+    } else if (!ScheduleLink.of(before.entry()).equals(ScheduleLink.of(after.entry()))) {
       tellGroups.run();
     }
   }

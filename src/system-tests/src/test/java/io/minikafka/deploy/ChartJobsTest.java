@@ -93,6 +93,14 @@ class ChartJobsTest {
   }
 
   @Test
+  void aQueueReachesTheJobAsTheShorthand() throws Exception {
+    var resources = Chart.offline(dir).render(FILE + ",apply.file.topics[0].queue=true");
+    assertEquals(
+        "topics:\n- name: a\n  queue: true",
+        resources.get("ConfigMap/minikafka-apply").at("/data/minikafka.yaml").asText().strip());
+  }
+
+  @Test
   void argoCdKeepsItsHookAndTheLog() throws Exception {
     var resources = Chart.offline(dir).render(FILE, "--api-versions=batch/v1/Job");
     assertEquals(

@@ -37,6 +37,13 @@ record DeclaredConfigs(Map<String, String> values, Map<String, YamlValue> positi
     return configs;
   }
 
+  /** Adds the configs that a shorthand implies, unless the file gives them. */
+  DeclaredConfigs over(Map<String, String> implied) {
+    Map<String, String> all = new TreeMap<>(implied);
+    all.putAll(values);
+    return new DeclaredConfigs(all, positions);
+  }
+
   /**
    * Omits unchanged values, because setting a dead-letter config changes whose ACLs apply to it.
    */

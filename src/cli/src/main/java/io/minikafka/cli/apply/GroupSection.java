@@ -6,6 +6,7 @@ import io.minikafka.admin.v1.GroupServiceListResponse;
 import io.minikafka.admin.v1.GroupServiceUpdateConfigRequest;
 import io.minikafka.admin.v1.QueueTopics;
 import io.minikafka.cli.command.AdminOption;
+import io.minikafka.cli.topic.QueueShorthand;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -60,6 +61,24 @@ final class GroupSection implements Section {
     for (String name : plan.toPrune("groups", "configured group", others, group -> group)) {
       plan.checkPruning(
           () -> configure(plan, name, configs(name), new DeclaredConfigs(Map.of(), Map.of())));
+    }
+  }
+
+  /**
+   * Starts the groups of topics that have {@code queue: true}, unless this section declares their
+   * start. The broker chooses it, which is the first job unless another group has finished some.
+   * The groups' configs are left alone, because the file need not have this section.
+   */
+  void planShorthands(Plan plan, Map<QueueShorthand, YamlValue> shorthands) throws IOException {
+    Map<String, List<String>> queues = queues(list());
+    for (var entry : shorthands.entrySet()) {
+      String group = entry.getKey().group();
+      String topic = entry.getKey().name();
+      if (declared.stream()
+          .noneMatch(one -> one.name.equals(group) && one.queue.topics().containsKey(topic))) {
+        new DeclaredQueue(group, Map.of(topic, entry.getValue()), "")
+            .plan(plan, admin, queues.getOrDefault(group, List.of()));
+      }
     }
   }
 

@@ -16,8 +16,9 @@ interface Section {
     // A schema exists before a topic requires it.
     all.put("schemas", new SchemaSection(admin, directory));
     // A dead-letter topic exists before a group uses it, and limits before their user can log in.
-    all.put("topics", new TopicSection(admin));
-    all.put("groups", new GroupSection(admin));
+    var groups = new GroupSection(admin);
+    all.put("topics", new TopicSection(admin, groups));
+    all.put("groups", groups);
     all.put("quotas", new QuotaSection(admin));
     all.put("acls", new AclSection(admin));
     all.put("users", new UserSection(admin, directory));

@@ -1,5 +1,8 @@
 package io.minikafka.cli.apply;
 
+import static io.minikafka.cli.topic.QueueShorthand.SCHEDULE;
+import static io.minikafka.cli.topic.QueueShorthand.TARGET;
+
 import io.minikafka.Counted;
 import io.minikafka.Names;
 import io.minikafka.admin.v1.Setting;
@@ -11,44 +14,91 @@ import io.minikafka.admin.v1.TopicServiceListRequest;
 import io.minikafka.admin.v1.TopicServiceListResponse;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
 import io.minikafka.cli.command.AdminOption;
+import io.minikafka.cli.topic.QueueShorthand;
 import io.minikafka.cli.topic.RecordLoss;
 import io.minikafka.text.RetentionTypo;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
-/** Topics, with their partition counts and configs. */
+/**
+ * Topics, with their partition counts and configs. The parser expands a {@link QueueShorthand}, so
+ * its schedule is planned and kept like a topic that the file names.
+ */
 final class TopicSection implements Section {
-  private static final String TARGET = "schedule.target.topic";
   private static final String CONVERSION =
       "it is an ordinary topic, which a producer may have auto-created; as a schedule it runs its records as jobs, and that cannot be undone";
 
   private final AdminOption admin;
+  private final GroupSection groups;
   private final Map<String, YamlValue> names = new HashMap<>();
-  private final List<Declared> declared = new ArrayList<>();
+  private final Map<String, Declared> declared = new LinkedHashMap<>();
+  private final Map<QueueShorthand, YamlValue> queues = new LinkedHashMap<>();
 
+  /**
+   * @param conflict given the configs of an existing topic of this name, why it must stay as it is
+   */
   private record Declared(
-      YamlValue item, String name, OptionalInt partitions, DeclaredConfigs configs) {}
+      YamlValue item,
+      String name,
+      OptionalInt partitions,
+      DeclaredConfigs configs,
+      Function<Map<String, String>, Optional<String>> conflict) {
+    /** The file may also list a queue's schedule, to give it configs. */
+    Declared over(Declared implied) {
+      return new Declared(item, name, partitions, configs.over(implied.configs.values()), conflict);
+    }
+  }
 
-  TopicSection(AdminOption admin) {
+  TopicSection(AdminOption admin, GroupSection groups) {
     this.admin = admin;
+    this.groups = groups;
   }
 
   @Override
   public void parse(YamlValue item) throws LineException {
-    item.allowKeys("name", "partitions", "config");
+    item.allowKeys("name", "partitions", "config", "queue");
     String name = item.get("name").text();
     item.addTo(names, name);
-    declared.add(new Declared(item, name, partitions(item), DeclaredConfigs.of(item)));
+    var configs = DeclaredConfigs.of(item);
+    Declared topic =
+        item.flag("queue")
+            ? expandQueue(item, name, configs)
+            : new Declared(item, name, partitions(item), configs, _ -> Optional.empty());
+    declared.merge(name, topic, (implied, explicit) -> explicit.over(implied));
+  }
+
+  /** Declares a queue's schedule, and returns its topic. */
+  private Declared expandQueue(YamlValue item, String name, DeclaredConfigs configs)
+      throws LineException {
+    var queue = QueueShorthand.of(name, configs.values());
+    if (queue.error().isPresent()) {
+      throw item.error(queue.error().get());
+    }
+    queues.put(queue, item);
+    var schedule =
+        new Declared(
+            item,
+            queue.schedule(),
+            OptionalInt.empty(),
+            new DeclaredConfigs(queue.scheduleConfigs(), Map.of()),
+            existing -> queue.scheduleError(existing, true));
+    declared.merge(schedule.name, schedule, Declared::over);
+    return new Declared(
+        item, name, partitions(item), configs.over(queue.configs()), queue::topicError);
   }
 
   private static OptionalInt partitions(YamlValue item) throws LineException {
@@ -71,7 +121,7 @@ final class TopicSection implements Section {
     TopicServiceListResponse listing = list();
     listing.getTopicsList().forEach(topic -> existing.put(topic.getName(), topic));
     Map<TopicServiceCreateRequest, List<String>> validated = new HashMap<>();
-    for (Declared topic : declared) {
+    for (Declared topic : declared.values()) {
       Topic current = existing.remove(topic.name);
       if (current == null) {
         // New topics that differ only in name share one validation, unless the name could be
@@ -79,7 +129,8 @@ final class TopicSection implements Section {
         boolean nameIsAccepted =
             listing.getMayCreateAny()
                 && Names.topicNameError(topic.name).isEmpty()
-                && !topic.name.startsWith(Names.INTERNAL_PREFIX);
+                && !topic.name.startsWith(Names.INTERNAL_PREFIX)
+                && !topic.configs.values().containsKey(SCHEDULE);
         plan.check(
             topic.item, () -> create(plan, topic, nameIsAccepted ? validated : new HashMap<>()));
         continue;
@@ -92,9 +143,50 @@ final class TopicSection implements Section {
         plan.check(topic.item.get("partitions"), () -> addPartitions(plan, current, count));
       }
     }
-    for (Topic topic :
-        plan.toPrune("topics", "topic", List.copyOf(existing.values()), Topic::getName)) {
-      plan.checkPruning(() -> delete(plan, topic.getName(), topic.getId()));
+    prune(plan, existing);
+    planQueues(plan);
+  }
+
+  /**
+   * A queue that stays keeps its schedule, also if only {@code --prune-exclude} keeps the queue.
+   */
+  private void prune(Plan plan, Map<String, Topic> undeclared) throws IOException {
+    declared.values().forEach(one -> undeclared.remove(scheduleIn(one.configs.values())));
+    Set<Topic> pruned =
+        new LinkedHashSet<>(
+            plan.toPrune("topics", "topic", List.copyOf(undeclared.values()), Topic::getName));
+    Set<String> needed =
+        undeclared.values().stream()
+            .filter(topic -> !pruned.contains(topic))
+            .map(topic -> scheduleIn(topic.getOverrides().getSettingsMap()))
+            .collect(Collectors.toSet());
+    for (Topic topic : pruned) {
+      if (!needed.contains(topic.getName())) {
+        plan.checkPruning(() -> delete(plan, topic.getName(), topic.getId()));
+      }
+    }
+  }
+
+  private static String scheduleIn(Map<String, String> configs) {
+    return configs.getOrDefault(SCHEDULE, "");
+  }
+
+  private void planQueues(Plan plan) throws IOException {
+    for (var entry : queues.entrySet()) {
+      QueueShorthand queue = entry.getKey();
+      Declared schedule = Objects.requireNonNull(declared.get(queue.schedule()));
+      plan.check(
+          entry.getValue(), () -> refuse(queue.scheduleError(schedule.configs.values(), true)));
+    }
+    // The group of a refused topic would only add a second error.
+    if (!queues.isEmpty() && plan.errors().isEmpty()) {
+      groups.planShorthands(plan, queues);
+    }
+  }
+
+  private static void refuse(Optional<String> error) throws IOException {
+    if (error.isPresent()) {
+      throw new IOException(error.get());
     }
   }
 
@@ -130,6 +222,7 @@ final class TopicSection implements Section {
     if (before.own().equals(topic.configs.values())) {
       return;
     }
+    refuse(topic.conflict.apply(before.own()));
     topic.configs.checkRetention(before.get(RetentionTypo.CONFIG));
     boolean converts =
         topic.configs.values().containsKey(TARGET) && !before.own().containsKey(TARGET);
@@ -163,9 +256,10 @@ final class TopicSection implements Section {
     }
   }
 
-  /** The broker cannot know that a schedule's missing target is about to be created. */
+  /** The broker cannot know that a missing target or schedule is about to be created. */
   private void warn(Plan plan, Declared topic, List<String> scheduleWarnings) {
-    if (!names.containsKey(topic.configs.values().getOrDefault(TARGET, ""))) {
+    Map<String, String> configs = topic.configs.values();
+    if (!declared.containsKey(configs.getOrDefault(TARGET, scheduleIn(configs)))) {
       scheduleWarnings.forEach(plan::warn);
     }
   }

@@ -11,6 +11,7 @@ import io.minikafka.cli.command.CallFailedException;
 import io.minikafka.cli.command.ChangeCommand;
 import io.minikafka.cli.option.KeyValues;
 import io.minikafka.cli.option.WholeNumber;
+import io.minikafka.cli.output.JsonObject;
 import io.minikafka.text.Units;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  minikafka topic create access --partitions 8",
+      "  minikafka topic create mails --queue",
       "  minikafka topic create audit --config retention.ms=-1",
     })
 final class TopicCreateCommand extends ChangeCommand {
@@ -58,6 +60,12 @@ final class TopicCreateCommand extends ChangeCommand {
   List<String> config = new ArrayList<>();
 
   @Option(
+      names = "--queue",
+      description =
+          "Create a job queue, with the group TOPIC and the schedule TOPIC.later. It deletes finished jobs after 7 days.")
+  boolean queue;
+
+  @Option(
       names = "--if-not-exists",
       description = "Succeed without changes if the topic exists, and warn of differences.")
   boolean ifNotExists;
@@ -75,6 +83,44 @@ final class TopicCreateCommand extends ChangeCommand {
             .putAllSettings(KeyValues.parse(config, spec))
             .setValidateOnly(dryRun)
             .build();
+    if (queue) {
+      try (var _ = admin.keepConnections()) {
+        createQueue(request);
+      }
+    } else {
+      createTopic(request);
+    }
+    return 0;
+  }
+
+  private void createQueue(TopicServiceCreateRequest request) throws IOException {
+    Optional<String> typo = KeyValues.retentionTypo(config);
+    if (typo.isPresent()) {
+      throw usageError(typo.get());
+    }
+    QueueCreation.Outcome outcome =
+        admin.call(stub -> {
+          QueueCreation.Outcome done = new QueueCreation(stub).run(request);
+          if (!ifNotExists) {
+            done.requireChange();
+          }
+          return done;
+        });
+    printResult(
+        json(outcome.topic(), outcome.topicExisted())
+            .put("group", outcome.queue().group())
+            .put("schedule", outcome.queue().schedule()),
+        outcome.topicExisted() && outcome.changed()
+            ? "%s the queue %s".formatted(dryRun ? "would complete" : "completed", topic)
+            : text(outcome.topic(), outcome.topicExisted()),
+        outcome.usage());
+    new Warnings().print(err(), outcome.warnings());
+    if (outcome.topicExisted()) {
+      new Warnings().print(err(), differences(request, admin.describeTopic(topic)));
+    }
+  }
+
+  private void createTopic(TopicServiceCreateRequest request) throws IOException {
     try {
       Optional<String> typo = KeyValues.retentionTypo(config);
       if (typo.isPresent()) {
@@ -93,7 +139,6 @@ final class TopicCreateCommand extends ChangeCommand {
       print(existing.getTopic(), true);
       new Warnings().print(err(), differences(request, existing));
     }
-    return 0;
   }
 
   /** Compares only what the command line names, because the defaults are not a wish. */
@@ -138,13 +183,19 @@ final class TopicCreateCommand extends ChangeCommand {
   }
 
   private void print(Topic result, boolean existed) {
+    printResult(json(result, existed), text(result, existed));
+  }
+
+  private JsonObject json(Topic result, boolean existed) {
+    return TopicJson.topic(result).put("dryRun", dryRun).putIf(ifNotExists, "existed", existed);
+  }
+
+  private String text(Topic result, boolean existed) {
     String size = Counted.of(result.getPartitionCount(), "partition");
     String created =
         dryRun
             ? "would create %s with %s".formatted(topic, size)
             : "created %s with %s, id %s".formatted(topic, size, result.getId());
-    printResult(
-        TopicJson.topic(result).put("dryRun", dryRun).putIf(ifNotExists, "existed", existed),
-        existed ? "%s already exists with %s; no changes made".formatted(topic, size) : created);
+    return existed ? "%s already exists with %s; no changes made".formatted(topic, size) : created;
   }
 }

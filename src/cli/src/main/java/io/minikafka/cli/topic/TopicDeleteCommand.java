@@ -9,7 +9,11 @@ import io.minikafka.cli.command.Pipeline;
 import io.minikafka.cli.option.ConsentOption;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -20,6 +24,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Shows what will be deleted and asks for confirmation.",
+      "A queue's schedule is deleted with the queue.",
       "Only a broker with a bucket can undo it, with 'minikafka topic restore'.",
       "",
       "Examples:",
@@ -34,6 +39,9 @@ final class TopicDeleteCommand extends ChangeCommand {
 
   private final Warnings warnings = new Warnings();
 
+  /** The schedules that are deleted because their queues are. */
+  private final Set<String> schedules = new HashSet<>();
+
   @Override
   public Integer call() throws IOException {
     try (var _ = admin.keepConnections()) {
@@ -42,11 +50,7 @@ final class TopicDeleteCommand extends ChangeCommand {
   }
 
   private int deleteAll() throws IOException {
-    List<TopicServiceDeleteRequest> requests =
-        topics.stream()
-            .distinct()
-            .map(name -> TopicServiceDeleteRequest.newBuilder().setName(name).build())
-            .toList();
+    List<TopicServiceDeleteRequest> requests = requests();
     if (!dryRun && (!consent.yes || requests.size() > 1)) {
       requests = preview(requests);
     }
@@ -69,13 +73,33 @@ final class TopicDeleteCommand extends ChangeCommand {
       }
       return 0;
     }
-    var failure =
-        Pipeline.run(
-            requests, (_, inFlight) -> inFlight.size() < Pipeline.MAX_DELETIONS, this::delete);
+    var failure = Pipeline.run(requests, this::mayJoin, this::delete);
     if (failure.isPresent()) {
       throw failure.get().cause();
     }
     return 0;
+  }
+
+  /** The queues' schedules come first; see {@link QueueDeletion}. */
+  private List<TopicServiceDeleteRequest> requests() throws IOException {
+    Map<String, TopicServiceDeleteRequest> byName = new LinkedHashMap<>();
+    for (String name : topics) {
+      admin
+          .call(stub -> QueueDeletion.ofSchedule(stub, name))
+          .ifPresent(request -> byName.put(request.getName(), request));
+    }
+    schedules.addAll(byName.keySet());
+    for (String name : topics) {
+      byName.putIfAbsent(name, TopicServiceDeleteRequest.newBuilder().setName(name).build());
+    }
+    return List.copyOf(byName.values());
+  }
+
+  /** No queue is deleted while the deletion of a schedule can still fail. */
+  private boolean mayJoin(
+      TopicServiceDeleteRequest next, List<TopicServiceDeleteRequest> inFlight) {
+    return inFlight.size() < Pipeline.MAX_DELETIONS
+        && schedules.contains(next.getName()) == schedules.contains(inFlight.getLast().getName());
   }
 
   /** Validates every deletion before the first is made, and ties each to its topic's ID. */
@@ -119,7 +143,8 @@ final class TopicDeleteCommand extends ChangeCommand {
 
   private Topic printWarnings(TopicServiceDeleteResponse response) {
     RestoreText.warn(err(), response.getUndoWarning());
-    warnings.print(err(), response.getScheduleWarningsList());
+    warnings.print(
+        err(), QueueDeletion.withoutWaiting(response.getScheduleWarningsList(), schedules));
     return response.getTopic();
   }
 

@@ -57,6 +57,10 @@ class TopicSectionTest {
         });
   }
 
+  private static TopicSection section(FakeAdmin broker) {
+    return new TopicSection(broker.option(), new GroupSection(broker.option()));
+  }
+
   @ParameterizedTest
   @CsvSource({"true, 0", "false, 3"})
   void exportDescribesOnlyTopicsWithoutListedOverrides(boolean listed, int calls) throws Exception {
@@ -66,7 +70,7 @@ class TopicSectionTest {
               .map(name ->
                   Map.of("name", name, "partitions", 1, "config", Map.of("retention.ms", "1s")))
               .toList(),
-          new TopicSection(broker.option()).export(_ -> {}));
+          section(broker).export(_ -> {}));
     }
     assertEquals(calls, describes.get());
   }
@@ -75,7 +79,7 @@ class TopicSectionTest {
   @CsvSource({"true, 0", "false, 3"})
   void unchangedTopicsAreNotDescribed(boolean listed, int calls) throws Exception {
     try (FakeAdmin broker = broker(listed)) {
-      var section = new TopicSection(broker.option());
+      var section = section(broker);
       for (String name : NAMES) {
         String item = "{name: %s, config: {retention.ms: 1s}}".formatted(name);
         section.parse(YamlValue.documents("file", item).getFirst());

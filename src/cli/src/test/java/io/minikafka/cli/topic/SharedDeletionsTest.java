@@ -8,6 +8,8 @@ import io.grpc.stub.StreamObserver;
 import io.minikafka.admin.v1.Topic;
 import io.minikafka.admin.v1.TopicServiceDeleteRequest;
 import io.minikafka.admin.v1.TopicServiceDeleteResponse;
+import io.minikafka.admin.v1.TopicServiceDescribeRequest;
+import io.minikafka.admin.v1.TopicServiceDescribeResponse;
 import io.minikafka.admin.v1.TopicServiceGrpc;
 import io.minikafka.admin.v1.TopicServiceListRequest;
 import io.minikafka.admin.v1.TopicServiceListResponse;
@@ -58,6 +60,13 @@ class SharedDeletionsTest {
       var response = TopicServiceListResponse.newBuilder();
       NAMES.forEach(name -> response.addTopicsBuilder().setName(name));
       out.onNext(response.build());
+      out.onCompleted();
+    }
+
+    @Override
+    public void describe(
+        TopicServiceDescribeRequest request, StreamObserver<TopicServiceDescribeResponse> out) {
+      out.onNext(TopicServiceDescribeResponse.getDefaultInstance());
       out.onCompleted();
     }
 

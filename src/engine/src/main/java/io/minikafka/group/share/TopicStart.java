@@ -36,7 +36,11 @@ final class TopicStart {
 
   /** Every HTTP request asks this, so the usual case looks only at the first partition. */
   boolean isStarted() {
-    CommittedOffsets offsets = context.table.offsets(group);
+    return hasOffsets(group);
+  }
+
+  private boolean hasOffsets(String name) {
+    CommittedOffsets offsets = context.table.offsets(name);
     return offsets.head(new PartitionId(topic.id(), 0)).isPresent()
         || offsets.topicIds().contains(topic.id());
   }
@@ -70,15 +74,23 @@ final class TopicStart {
   Optional<String> checkImplicitStart() {
     return isStarted()
             || StartOffsets.offsetReset(context.table.config(group), true).isPresent()
-            || !isUsed()
+            || !(isOtherGroupOfQueue() || isUsed())
         ? Optional.empty()
         : Optional.of(choice());
   }
 
   /**
+   * A queue's group has the topic's name. Any other is usually a name copied from elsewhere, and
+   * would leave one of the two groups idle, which keeps finished jobs from being deleted.
+   */
+  private boolean isOtherGroupOfQueue() {
+    return topic.isQueue() && !group.equals(topic.name());
+  }
+
+  /**
    * Ends with a command that is safe to copy: it repeats no job that a queue has run, and skips no
-   * backlog that only readers have seen, or that a deleted group has left. Names no other group,
-   * because the caller may not be allowed to know them. Does not suggest {@code
+   * backlog that only readers have seen, or that a deleted group has left. Names no other group
+   * than a queue's own, because the caller may not be allowed to know them. Does not suggest {@code
    * share.auto.offset.reset}, which outlives the group and would repeat its jobs later.
    */
   String choice() {
@@ -93,6 +105,12 @@ final class TopicStart {
                 topic.name());
     List<PartitionId> deleted =
         topic.partitionIds().stream().filter(id -> use().deletedAt(id).isPresent()).toList();
+    boolean hasOwnGroup = hasOffsets(topic.name());
+    // A converted topic keeps the groups that it had, so it may have none of its own name.
+    if (deleted.isEmpty() && isOtherGroupOfQueue() && (hasOwnGroup || !isUsedByQueue())) {
+      return "Topic '%1$s' is a queue, whose workers use the group '%1$s'. Group '%2$s' would run each job a second time. If you want that, choose its start: %3$s %4$s"
+          .formatted(topic.name(), group, reset, hasOwnGroup ? "--to-latest" : "--to-earliest");
+    }
     if (deleted.isEmpty() && !isUsedByQueue()) {
       return "Group '%s' is new to topic '%s', which a consumer group has read, but no queue has run. Choose its start: --to-latest skips the waiting jobs, and this runs them all: %s --to-earliest"
           .formatted(group, topic.name(), reset);

@@ -12,6 +12,8 @@ import io.minikafka.admin.v1.TopicServiceDeleteResponse;
 import io.minikafka.admin.v1.TopicServiceGrpc;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
 import io.minikafka.cli.output.ShellCommand;
+import io.minikafka.cli.topic.QueueCreation;
+import io.minikafka.cli.topic.QueueDeletion;
 import io.minikafka.cli.topic.RecordLoss;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Cell;
@@ -23,9 +25,12 @@ import io.minikafka.console.ui.Url;
 import io.minikafka.text.Pasted;
 import io.minikafka.text.RetentionTypo;
 import java.util.List;
+import java.util.Optional;
 
 /** Creates, changes and deletes topics. */
 public final class TopicActions {
+  private static final String SCHEDULE_ID = "schedule-id";
+
   private TopicActions() {}
 
   private static TopicServiceGrpc.TopicServiceBlockingStub topics(Request request) {
@@ -44,6 +49,10 @@ public final class TopicActions {
                 .filledWith(1)
                 .explained(
                     "A group can have one active consumer per partition. You can add more later."))
+        .add(
+            Field.checkbox("queue", "Job queue")
+                .explained(
+                    "Adds a group of the same name, and a schedule for delayed jobs. Finished jobs are deleted after 7 days."))
         .add(
             Field.text("target", "Schedule target (optional)")
                 .explained(
@@ -73,9 +82,25 @@ public final class TopicActions {
       checkRetention(parts[0], parts[1]);
       create.putSettings(parts[0].strip(), parts[1].strip());
     }
+    if (!request.field("queue").isEmpty()) {
+      return createQueue(request, create.build());
+    }
     var created = topics(request).create(create.build());
     return new Response.Redirect(Urls.topic(name, ""), "Created topic " + name + ".")
         .warnings(created.getScheduleWarningsList());
+  }
+
+  private static Response createQueue(Request request, TopicServiceCreateRequest create) {
+    QueueCreation.Outcome outcome = new QueueCreation(topics(request)).run(create);
+    outcome.requireChange();
+    String notice =
+        outcome.topicExisted()
+            ? "Completed queue %s, which keeps its partitions and settings"
+                .formatted(create.getName())
+            : "Created queue " + create.getName();
+    return new Response.Redirect(
+            Urls.topic(create.getName(), ""), "%s; %s.".formatted(notice, outcome.usage()))
+        .warnings(outcome.warnings());
   }
 
   private static void checkRetention(String key, String typed) {
@@ -293,34 +318,64 @@ public final class TopicActions {
     String name = request.name();
     TopicServiceDeleteResponse preview = delete(request, true);
     List<Partition> partitions = TopicViews.count(request, Long.MAX_VALUE).getPartitionsList();
-    return new Dialog("Delete topic " + name + "?", Urls.topic(name, ""))
-        .text(
-            "This deletes %s (%s) and the offsets that groups have committed for it. %s"
-                .formatted(
-                    RecordCount.of(partitions),
-                    Cell.bytes(TopicViews.bytes(partitions)).label(),
-                    preview.getRestorable()
-                        ? "You can restore it while the bucket's history has it. If the bucket is down, the records since its last recovery point are lost."
-                        : "It cannot be undone."))
-        .warnings(preview.getPreview().getJobWarningsList())
-        .warnings(preview.getScheduleWarningsList())
+    var schedule = QueueDeletion.ofSchedule(topics(request), name);
+    List<String> schedules = schedule.stream().map(TopicServiceDeleteRequest::getName).toList();
+    var dialog =
+        new Dialog("Delete topic " + name + "?", Urls.topic(name, ""))
+            .text(
+                "This deletes %s (%s) and the offsets that groups have committed for it. %s"
+                    .formatted(
+                        RecordCount.of(partitions),
+                        Cell.bytes(TopicViews.bytes(partitions)).label(),
+                        preview.getRestorable()
+                            ? "You can restore it while the bucket's history has it. If the bucket is down, the records since its last recovery point are lost."
+                            : "It cannot be undone."))
+            .warnings(preview.getPreview().getJobWarningsList())
+            .warnings(QueueDeletion.withoutWaiting(preview.getScheduleWarningsList(), schedules));
+    schedule.ifPresent(deletion -> previewSchedule(request, deletion, dialog));
+    return dialog
         .command(new ShellCommand("topic delete", name))
         .carry(Dialog.TOPIC_ID, preview.getTopic().getId())
         .destroy("Delete topic");
   }
 
+  private static void previewSchedule(
+      Request request, TopicServiceDeleteRequest deletion, Dialog dialog) {
+    var preview = topics(request).delete(deletion.toBuilder().setValidateOnly(true).build());
+    dialog
+        .text(
+            "Its schedule %s is deleted too, with any delayed jobs.".formatted(deletion.getName()))
+        .warnings(preview.getScheduleWarningsList())
+        .carry(SCHEDULE_ID, deletion.getExpectedTopicId());
+  }
+
   public static Response delete(Request request) {
+    Optional<TopicServiceDeleteResponse> schedule = deleteShownSchedule(request);
     String warning = delete(request, false).getUndoWarning();
-    return new Response.Redirect(Url.of("topics"), "Deleted topic " + request.name() + ".")
-        .warning(warning);
+    String also = schedule.map(one -> " and its schedule " + one.getTopic().getName()).orElse("");
+    return new Response.Redirect(Url.of("topics"), "Deleted topic " + request.name() + also + ".")
+        .warning(warning)
+        .warning(schedule.map(TopicServiceDeleteResponse::getUndoWarning).orElse(""));
+  }
+
+  private static Optional<TopicServiceDeleteResponse> deleteShownSchedule(Request request) {
+    String shownId = request.field(SCHEDULE_ID);
+    if (shownId.isEmpty()) {
+      return Optional.empty();
+    }
+    // The schedule must stay if the queue's own deletion would be refused.
+    var _ = delete(request, true);
+    return QueueDeletion.ofSchedule(topics(request), request.name())
+        .map(one -> topics(request).delete(one.toBuilder().setExpectedTopicId(shownId).build()));
   }
 
   private static TopicServiceDeleteResponse delete(Request request, boolean validateOnly) {
-    var delete = TopicServiceDeleteRequest.newBuilder().setName(request.name());
+    var delete =
+        TopicServiceDeleteRequest.newBuilder()
+            .setName(request.name())
+            .setExpectedTopicId(request.field(Dialog.TOPIC_ID));
     if (validateOnly) {
       delete.setPreviewMode(PreviewMode.PREVIEW_MODE_COUNT);
-    } else {
-      delete.setExpectedTopicId(request.field(Dialog.TOPIC_ID));
     }
     return topics(request).delete(delete.setValidateOnly(validateOnly).build());
   }
