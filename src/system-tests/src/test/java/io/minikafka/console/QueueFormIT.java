@@ -33,6 +33,13 @@ class QueueFormIT {
 
       browser.press("Delete topic").seesIn("dialog", "Its schedule mails.later is deleted too");
       assertFalse(browser.text("dialog").contains("does not exist"));
+
+      rig.ok("topic", "delete", "mails", "--yes");
+      rig.ok("topic", "create", "mails", "--queue");
+      browser.press("Delete topic").seesIn("dialog", "Review again");
+      assertTrue(rig.ok("topic", "list").contains("mails.later"), "the new queue's schedule");
+
+      browser.press("Review again").seesIn("dialog", "mails.later is deleted too");
       browser.press("Delete topic").seesIn("#notice", "mails and its schedule mails.later");
       assertFalse(rig.ok("topic", "list").contains("mails"));
       browser.assertNoErrorsExceptFailedRequests();

@@ -316,7 +316,12 @@ public final class TopicActions {
 
   public static Dialog askDelete(Request request) {
     String name = request.name();
-    TopicServiceDeleteResponse preview = delete(request, true);
+    var validation =
+        TopicServiceDeleteRequest.newBuilder()
+            .setName(name)
+            .setValidateOnly(true)
+            .setPreviewMode(PreviewMode.PREVIEW_MODE_COUNT);
+    TopicServiceDeleteResponse preview = topics(request).delete(validation.build());
     List<Partition> partitions = TopicViews.count(request, Long.MAX_VALUE).getPartitionsList();
     var schedule = QueueDeletion.ofSchedule(topics(request), name);
     List<String> schedules = schedule.stream().map(TopicServiceDeleteRequest::getName).toList();
@@ -351,7 +356,7 @@ public final class TopicActions {
 
   public static Response delete(Request request) {
     Optional<TopicServiceDeleteResponse> schedule = deleteShownSchedule(request);
-    String warning = delete(request, false).getUndoWarning();
+    String warning = topics(request).delete(confirmedDeletion(request).build()).getUndoWarning();
     String also = schedule.map(one -> " and its schedule " + one.getTopic().getName()).orElse("");
     return new Response.Redirect(Url.of("topics"), "Deleted topic " + request.name() + also + ".")
         .warning(warning)
@@ -364,19 +369,14 @@ public final class TopicActions {
       return Optional.empty();
     }
     // The schedule must stay if the queue's own deletion would be refused.
-    var _ = delete(request, true);
+    var _ = topics(request).delete(confirmedDeletion(request).setValidateOnly(true).build());
     return QueueDeletion.ofSchedule(topics(request), request.name())
         .map(one -> topics(request).delete(one.toBuilder().setExpectedTopicId(shownId).build()));
   }
 
-  private static TopicServiceDeleteResponse delete(Request request, boolean validateOnly) {
-    var delete =
-        TopicServiceDeleteRequest.newBuilder()
-            .setName(request.name())
-            .setExpectedTopicId(request.field(Dialog.TOPIC_ID));
-    if (validateOnly) {
-      delete.setPreviewMode(PreviewMode.PREVIEW_MODE_COUNT);
-    }
-    return topics(request).delete(delete.setValidateOnly(validateOnly).build());
+  private static TopicServiceDeleteRequest.Builder confirmedDeletion(Request request) {
+    return TopicServiceDeleteRequest.newBuilder()
+        .setName(request.name())
+        .setExpectedTopicId(request.field(Dialog.TOPIC_ID));
   }
 }
