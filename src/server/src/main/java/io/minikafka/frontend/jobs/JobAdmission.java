@@ -4,6 +4,8 @@ import io.minikafka.broker.HttpUse;
 import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.frontend.http.JobPaths;
 import io.minikafka.net.http.HttpSettings;
+import io.minikafka.net.http.Responses;
+import io.netty.handler.codec.http2.Http2Error;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -17,7 +19,7 @@ import java.util.function.IntConsumer;
  * Measures the requests for jobs, and keeps them from the connections that probes need. A standby
  * also limits their number. Its limit is above those of {@link JobPlaces}, so that the leader
  * decides which request yields. A standby with a lower limit than its leader decides in the same
- * way, but ends only requests whose bodies are incomplete.
+ * way, but ends only requests whose bodies are incomplete or whose clients read slowly.
  */
 public final class JobAdmission {
   /** After the host check, and before a standby forwards the request. */
@@ -73,6 +75,7 @@ public final class JobAdmission {
       return false;
     }
     routing.addEndHandler(_ -> place.leave());
+    routing.addHeadersEndHandler(_ -> place.startResponse());
     if (route.filter(JobRoute::readsBody).isPresent() && !request.isEnded()) {
       place.awaitBody();
       request.end().onComplete(_ -> place.stopWaiting());
@@ -84,7 +87,12 @@ public final class JobAdmission {
     try {
       step.run();
     } catch (JobError e) {
-      if (!routing.response().headWritten() && !routing.response().closed()) {
+      if (routing.response().ended() || routing.response().closed()) {
+        return;
+      }
+      if (routing.response().headWritten()) {
+        Responses.abort(routing.request(), Http2Error.CANCEL.code());
+      } else {
         refuse(routing, route, String.valueOf(e.getMessage()));
       }
     }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -19,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which requests for jobs may be in progress. The port does not close a connection during a
  * request, so there are places for only half of the connections. A request takes its place after
- * its login and the check of its rights. It is idle while it only waits, for its body or for a job.
- * Idle requests yield to others, and then get 429:
+ * its login and the check of its rights. It is idle while it only waits: for its body, for a job,
+ * or for a client that reads slowly. Idle requests yield to others, and then get 429, or lose the
+ * rest of their response:
  *
  * <ul>
  *   <li>If a request finds no place, it ends an idle one; see {@link #findYielding}.
@@ -38,6 +40,9 @@ final class JobPlaces {
   /** Holders that differ by one place would only take turns in ending each other's requests. */
   private static final int LEAD = 2;
 
+  /** A response that is aborted uses an attempt of its jobs, so a prompt reader never yields. */
+  private static final long SLOW_RESPONSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   /**
    * Receipts come first, because a finished job runs again if its receipt is late. Workers come
    * before senders, so that a flood of jobs cannot stop the queue from draining.
@@ -51,7 +56,8 @@ final class JobPlaces {
   private enum Activity {
     BUSY,
     AWAITS_BODY,
-    AWAITS_JOB
+    AWAITS_JOB,
+    RESPONDS
   }
 
   private final int places;
@@ -102,6 +108,8 @@ final class JobPlaces {
    *   <li>The oldest wait of the largest group, unless the newcomer's user has as many late bodies
    *       as there are waits. Only receipts end the waits in the last quarter of the places.
    * </ol>
+   *
+   * <p>Within a topic, slow readers yield last.
    */
   private Optional<Place> findYielding(Place newcomer, Priority priority) {
     List<Place> own = taken.stream().filter(one -> one.user.equals(newcomer.user)).toList();
@@ -119,7 +127,8 @@ final class JobPlaces {
   private static Optional<Place> oldestInLargestTopic(
       List<Place> ofUser, long minSize, Predicate<Place> mayEnd) {
     return largest(ofUser, one -> one.topic, minSize, mayEnd)
-        .flatMap(ofTopic -> ofTopic.stream().filter(mayEnd).findFirst());
+        .flatMap(
+            ofTopic -> ofTopic.stream().filter(mayEnd).min(Comparator.comparing(Place::responds)));
   }
 
   private Optional<Place> oldestWaitOfLargestGroup(long minSize) {
@@ -145,6 +154,7 @@ final class JobPlaces {
     private String topic = "";
     private String group = "";
     private Activity activity = Activity.BUSY;
+    private long responseStartNanos;
 
     /** Why the request is about to be refused, unless it gets work first. */
     private volatile @Nullable String eviction;
@@ -204,6 +214,14 @@ final class JobPlaces {
       }
     }
 
+    /** The request yields again if its client is slow to read the response. */
+    void startResponse() {
+      synchronized (JobPlaces.this) {
+        activity = Activity.RESPONDS;
+        responseStartNanos = System.nanoTime();
+      }
+    }
+
     /** From now on, the request does not yield to others. */
     void stopWaiting() {
       synchronized (JobPlaces.this) {
@@ -222,7 +240,13 @@ final class JobPlaces {
     }
 
     private boolean isIdle() {
-      return activity != Activity.BUSY;
+      return responds()
+          ? System.nanoTime() - responseStartNanos > SLOW_RESPONSE_NANOS
+          : activity != Activity.BUSY;
+    }
+
+    private boolean responds() {
+      return activity == Activity.RESPONDS;
     }
 
     private boolean awaitsBody() {

@@ -99,6 +99,7 @@ final class ResponseWriter {
     read(first -> {
       head.run();
       started = true;
+      call.place().startResponse();
       HttpServerResponse response = call.response();
       if (body.hasNext() && !response.headers().contains(HttpHeaders.CONTENT_LENGTH)) {
         response.setChunked(true);

@@ -83,7 +83,10 @@ final class JobServer implements BrokerAccess, AutoCloseable {
             .actualPort();
   }
 
-  /** From now on, a fake leader responds to each request with 204 once it has the body. */
+  /**
+   * From now on, a fake leader responds to each request with 204 once it has the body. Its response
+   * to {@code next} never ends.
+   */
   void standBy() {
     unavailable = Optional.of(new State.Unavailable(Why.NOT_LEADER, "This broker stands by"));
     isStandby = true;
@@ -92,6 +95,10 @@ final class JobServer implements BrokerAccess, AutoCloseable {
   private void forward(RoutingContext routing) {
     if (!isStandby) {
       routing.next();
+      return;
+    }
+    if (routing.normalizedPath().endsWith("/next")) {
+      routing.response().setChunked(true).write("part");
       return;
     }
     if (routing.request().headers().contains("expect")) {

@@ -4,6 +4,7 @@ import static io.minikafka.frontend.jobs.SendLimitsTest.response;
 import static io.minikafka.security.TestAcls.PASSWORD;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.app.EmbeddedBroker;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests whose bodies come late do not keep others from their places, of which there are 8. */
+/** Late bodies and slow readers do not keep others from their places, of which there are 8. */
 @ExtendWith(BufferLeaks.class)
 class SlowBodiesTest {
   private static final int PLACES = 8;
@@ -157,6 +158,67 @@ class SlowBodiesTest {
     sockets.getLast().getOutputStream().write("{ }".getBytes(UTF_8));
     assertEquals(
         "HTTP/1.1 204", new String(sockets.getLast().getInputStream().readNBytes(12), UTF_8));
+  }
+
+  @Test
+  void slowReadersYieldToAnotherUser() throws Exception {
+    for (int i = 0; i < PLACES; i++) {
+      sendAJobThatFillsTheSocket("t5");
+    }
+    for (int i = 0; i < PLACES; i++) {
+      beginToRead("/v1/groups/readers/topics/t5/work");
+    }
+
+    Poll.await(() -> takeNothing() == 204);
+    runAJob();
+  }
+
+  @Test
+  void aWaitYieldsBeforeASlowReader() throws Exception {
+    String work = "/v1/groups/mixed/topics/t6/work";
+    for (int i = 0; i < PLACES; i++) {
+      sendAJobThatFillsTheSocket("t6");
+    }
+    for (int i = 0; i < PLACES; i++) {
+      beginToRead(work);
+    }
+    Poll.await(() -> takeNothing() == 204);
+    Socket late = begin("slow", work);
+    assertContinues(late);
+
+    assertEquals(204, takeNothing());
+    assertTrue(response(late).startsWith("HTTP/1.1 429"));
+  }
+
+  @Test
+  void slowReadersOfAStandbyYieldToo() throws Exception {
+    server.standBy();
+    for (int i = 0; i < 2 * PLACES * 3 / 4; i++) {
+      beginToRead("/v1/groups/readers/topics/t5/next");
+    }
+
+    Poll.await(() -> server.post("/v1/topics/jobs/records", "", login("shop")).statusCode() == 204);
+    assertFalse(new String(sockets.getFirst().getInputStream().readAllBytes(), UTF_8).isEmpty());
+  }
+
+  /** Its JSON has 6 MB. */
+  private void sendAJobThatFillsTheSocket(String topic) {
+    var sent =
+        server.post("/v1/topics/" + topic + "/records", "\1".repeat(1_000_000), login("slow"));
+    assertEquals(200, sent.statusCode(), sent.body());
+  }
+
+  private void beginToRead(String path) throws IOException {
+    sockets.add(
+        server.open(
+            "POST %s HTTP/1.1\r\nHost: h\r\n%s\r\n\r\n"
+                .formatted(path, String.join(": ", login("slow")))));
+    assertEquals(
+        "HTTP/1.1 200", new String(sockets.getLast().getInputStream().readNBytes(12), UTF_8));
+  }
+
+  private int takeNothing() {
+    return server.post("/v1/groups/of-t7/topics/t7/next?wait=0", "", login("shop")).statusCode();
   }
 
   private void runAJob() {
