@@ -1,12 +1,14 @@
 package io.minikafka.frontend.jobs;
 
 import static io.minikafka.frontend.jobs.ResponseWriter.copy;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.minikafka.broker.jobs.Job;
 import io.minikafka.broker.jobs.JobBytes;
 import io.minikafka.broker.jobs.Jobs;
+import io.minikafka.broker.jobs.Receipt;
 import io.minikafka.codec.Bytes;
 import io.minikafka.record.RecordView;
 import io.minikafka.record.Utf8;
@@ -25,16 +27,6 @@ import java.util.Deque;
 final class JobsJson implements ResponseWriter.Body {
   /** A multiple of 3, so that the base64 of the slices can be concatenated. */
   private static final int SLICE_BYTES = 1536;
-
-  /** JSON's escape for each unsigned byte; null if it needs none. */
-  private static final byte[][] ESCAPES = new byte[256][];
-
-  static {
-    for (char c = 0; c <= '\\'; c++) {
-      byte[] escaped = JsonStringEncoder.getInstance().quoteAsUTF8(String.valueOf(c));
-      ESCAPES[c] = escaped.length > 1 ? escaped : null;
-    }
-  }
 
   /**
    * The layout of a record, whose key, headers and value follow each other.
@@ -58,7 +50,6 @@ final class JobsJson implements ResponseWriter.Body {
 
   private final Jobs<Head> jobs;
   private final Deque<Field> fields = new ArrayDeque<>();
-  private final int expectedBytes;
 
   /** The JSON that is due after the queued fields. */
   private final StringBuilder syntax = new StringBuilder("{\"jobs\":[");
@@ -70,8 +61,6 @@ final class JobsJson implements ResponseWriter.Body {
 
   JobsJson(Jobs<Head> jobs) {
     this.jobs = jobs;
-    this.expectedBytes =
-        64 + jobs.taken().stream().mapToInt(job -> 256 + job.value().length() / 4 * 5).sum();
   }
 
   @Override
@@ -81,7 +70,7 @@ final class JobsJson implements ResponseWriter.Body {
 
   @Override
   public Buffer next(int bytes) {
-    Buffer out = Buffer.buffer(Math.min(expectedBytes, bytes + 2 * SLICE_BYTES));
+    var out = new StringBuilder();
     while (out.length() < bytes && hasNext()) {
       if (!fields.isEmpty()) {
         writeSlice(fields.pop(), out);
@@ -92,25 +81,21 @@ final class JobsJson implements ResponseWriter.Body {
         nextJob++;
       } else {
         String gone = jobs.gone().stream().map(one -> '"' + one.text() + '"').collect(joining(","));
-        out.appendString(syntax + "],\"gone\":[" + gone + "],\"lockMs\":" + jobs.lockMs() + "}");
+        out.append(syntax + "],\"gone\":[" + gone + "],\"lockMs\":" + jobs.lockMs() + "}");
         nextJob++;
       }
     }
-    return out;
+    return Buffer.buffer(out.toString().getBytes(ISO_8859_1));
   }
 
   private void queueJob(Job<Head> job) {
     Head head = job.head();
+    Receipt receipt = job.receipt();
     syntax
-        .append(nextJob == 0 ? "" : ",")
-        .append("{\"receipt\":\"")
-        .append(job.receipt().text())
+        .append((nextJob == 0 ? "" : ",") + "{\"receipt\":\"" + receipt.text() + "\"")
         .append(
-            "\",\"attempt\":"
-                + job.attempt()
-                + ",\"partition\":"
-                + job.receipt().partition().partition())
-        .append(",\"offset\":" + job.receipt().offset() + ",\"timestamp\":" + head.timestamp);
+            ",\"attempt\":" + job.attempt() + ",\"partition\":" + receipt.partition().partition())
+        .append(",\"offset\":" + receipt.offset() + ",\"timestamp\":" + head.timestamp);
     if (head.keyBytes >= 0) {
       queue(",\"key", job.value().relative(-head.headersBytes - head.keyBytes, head.keyBytes));
     }
@@ -152,36 +137,18 @@ final class JobsJson implements ResponseWriter.Body {
     }
   }
 
-  private void writeSlice(Field field, Buffer out) {
+  /** Each char of {@code out} is one byte, so a slice may end within a UTF-8 sequence. */
+  private void writeSlice(Field field, StringBuilder out) {
     byte[] slice = copy(field.bytes.relative(0, Math.min(SLICE_BYTES, field.bytes.length())));
-    out.appendString(field.before)
-        .appendBytes(field.isText ? escape(slice) : Base64.getEncoder().encode(slice));
+    out.append(field.before);
+    if (field.isText) {
+      out.append(JsonStringEncoder.getInstance().quoteAsString(new String(slice, ISO_8859_1)));
+    } else {
+      out.append(Base64.getEncoder().encodeToString(slice));
+    }
     int left = field.bytes.length() - slice.length;
     if (left > 0) {
       fields.push(new Field("", field.bytes.relative(slice.length, left), field.isText));
     }
-  }
-
-  private static byte[] escape(byte[] utf8) {
-    int size = utf8.length;
-    for (byte next : utf8) {
-      size += ESCAPES[next & 0xff] == null ? 0 : ESCAPES[next & 0xff].length - 1;
-    }
-    if (size == utf8.length) {
-      return utf8;
-    }
-    byte[] json = new byte[size];
-    int at = 0;
-    for (byte next : utf8) {
-      byte[] escaped = ESCAPES[next & 0xff];
-      if (escaped == null) {
-        json[at++] = next;
-      } else {
-        for (byte part : escaped) {
-          json[at++] = part;
-        }
-      }
-    }
-    return json;
   }
 }
