@@ -17,8 +17,4 @@ public record JobRequest<H>(
     List<Settlement> settlements,
     int maxJobs,
     long waitMs,
-    Function<RecordView, H> describe) {
-  public JobRequest<H> withoutWait() {
-    return new JobRequest<>(group, topic, settlements, maxJobs, 0, describe);
-  }
-}
+    Function<RecordView, H> describe) {}

@@ -6,16 +6,14 @@ import java.util.List;
 /**
  * The result of a {@link JobRequest}. Its receiver must {@link #release} it.
  *
- * @param entries hold the jobs' bytes
  * @param lockMs the group's current lock duration
  * @param gone the settlements' receipts whose attempts were already over
  * @param giveBack unlocks jobs that will not be sent, so that their attempts do not count. Run it
  *     on the request's thread.
  */
-public record Jobs<H>(
-    List<Job<H>> taken, List<Blob> entries, int lockMs, List<Receipt> gone, Runnable giveBack) {
+public record Jobs<H>(List<Job<H>> taken, int lockMs, List<Receipt> gone, Runnable giveBack) {
   /** Frees the jobs' bytes. Call it once. */
   public void release() {
-    entries.forEach(Blob::release);
+    taken.stream().map(job -> job.value().entries()).distinct().forEach(Blob::release);
   }
 }

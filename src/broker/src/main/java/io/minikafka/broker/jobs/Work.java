@@ -16,7 +16,6 @@ import io.minikafka.broker.share.NativeRecords;
 import io.minikafka.broker.share.ShareTake;
 import io.minikafka.broker.share.ShareWorker;
 import io.minikafka.caller.Caller;
-import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.result.GroupResult;
@@ -188,10 +187,11 @@ public final class Work<H> {
   }
 
   private Result<Topic> findTopic() {
-    if (broker.isStopping()) {
+    if (broker.shareFetches().isDraining()) {
       return Result.refused(BrokerError.SHUTTING_DOWN, "The broker is shutting down");
     }
-    if (client.fetchDelayMs() > MAX_QUOTA_DELAY_MS) {
+    // A quota must not delay the response to a worker's receipts.
+    if (client.fetchDelayMs() > (hasReceipts() ? 0 : MAX_QUOTA_DELAY_MS)) {
       return Result.refused(BrokerError.THROTTLED, "The user's fetch quota is used up; retry");
     }
     Topic topic = broker.data().topics().topic(request.topic()).orElse(null);
@@ -221,7 +221,7 @@ public final class Work<H> {
     }
     worker.watch(Set.of(topic.id()));
     var format = new NativeRecords(broker.data(), topic.id(), request.maxJobs(), this::onRecords);
-    var take = new ShareTake(worker, format, waitLeftMs());
+    var take = new ShareTake(worker, format, format.maxRecords, waitLeftMs());
     var fetch = new ShareRequest.Fetch(holder, Map.of(), take.demand(partitions), false);
     var join = new JoinAndFetch(topic.name(), fetch);
     if (state == State.TAKING) {
@@ -328,10 +328,10 @@ public final class Work<H> {
       return;
     }
     if (!taken.deliveries().isEmpty()) {
-      finish(Reply.answer(toJobs(take, taken)));
+      finish(Reply.answer(toJobs(take, taken.deliveries())));
       return;
     }
-    taken.errors().forEach((id, why) -> failed.put(id, take.hasAcquired() ? naming(id, why) : why));
+    failed.putAll(taken.errors());
     if (waitLeftMs() > 0) {
       authorize();
     } else if (take.hasAcquired()) {
@@ -342,40 +342,29 @@ public final class Work<H> {
     }
   }
 
-  private Jobs<H> toJobs(ShareTake take, ShareTake.Taken taken) {
+  private Jobs<H> toJobs(ShareTake take, Map<PartitionId, ShareTake.Delivery> deliveries) {
     List<Job<H>> jobs = new ArrayList<>();
-    List<Blob> entries = new ArrayList<>();
-    taken
-        .deliveries()
-        .forEach((id, delivery) -> {
-          entries.add(delivery.records());
-          Iterator<Found<H>> found = Objects.requireNonNull(records.get(id)).iterator();
-          for (DeliveredRange range : delivery.acquired()) {
-            for (long i = 0; i < range.length(); i++) {
-              Found<H> one = found.next();
-              var value = new JobBytes(delivery.records(), one.valueAt, one.valueBytes);
-              var receipt = new Receipt(request.group(), id, one.offset, token);
-              jobs.add(new Job<>(receipt, range.count(), one.head, value));
-            }
-          }
-        });
+    deliveries.forEach((id, delivery) -> {
+      Iterator<Found<H>> found = Objects.requireNonNull(records.get(id)).iterator();
+      for (DeliveredRange range : delivery.acquired()) {
+        for (long i = 0; i < range.length(); i++) {
+          Found<H> one = found.next();
+          var value = new JobBytes(delivery.records(), one.valueAt, one.valueBytes);
+          var receipt = new Receipt(request.group(), id, one.offset, token);
+          jobs.add(new Job<>(receipt, range.count(), one.head, value));
+        }
+      }
+    });
     Runnable giveBack =
         () -> {
           take.cancel();
           worker.abandon();
         };
-    return new Jobs<>(jobs, entries, lockMs, gone, giveBack);
+    return new Jobs<>(jobs, lockMs, gone, giveBack);
   }
 
   private Jobs<H> noJobs() {
-    return new Jobs<>(List.of(), List.of(), lockMs, gone, () -> {});
-  }
-
-  /** Adds what a Kafka client learns from the other fields of its response. */
-  private Refusal naming(PartitionId id, Refusal why) {
-    return Refusal.of(
-        why.error(),
-        "%s-%d: %s (%s)".formatted(request.topic(), id.partition(), why.message(), why.error()));
+    return new Jobs<>(List.of(), lockMs, gone, () -> {});
   }
 
   private void finishWithoutJobs(Optional<Refusal> takeError) {

@@ -20,10 +20,6 @@ public record DataSessions(
     return new DataSession(this, caller, endpoint, peer);
   }
 
-  public boolean isStopping() {
-    return shareFetches.isDraining();
-  }
-
   /** Completes every parked request and parks no more: the broker is shutting down. */
   public void stop() {
     data.security().quotas().stop();

@@ -57,7 +57,7 @@ public final class NativeRecords implements ShareFormat {
   private final BiConsumer<PartitionId, List<RecordView>> onRecords;
 
   /** As many of the wanted records as will probably fit. Giving back others costs an fsync. */
-  private final int maxRecords;
+  public final int maxRecords;
 
   private int gaps;
 
@@ -69,11 +69,6 @@ public final class NativeRecords implements ShareFormat {
     this.onRecords = onRecords;
     double fitting = Math.min(MAX_BYTES, data.pool().room()) / sizes.bytesPerOffset();
     this.maxRecords = Math.clamp((long) fitting, 1, wanted);
-  }
-
-  @Override
-  public int maxRecords() {
-    return maxRecords;
   }
 
   @Override

@@ -75,7 +75,7 @@ public final class ShareFetch {
     this.done = done;
     var format = new ShareFormat.KafkaBatches(encoder, request, session.partitions.size());
     int maxWaitMs = request.maxRecords == 0 ? 0 : request.maxWaitMs;
-    this.take = new ShareTake(session, format, maxWaitMs);
+    this.take = new ShareTake(session, format, request.maxRecords, maxWaitMs);
   }
 
   public void start() {

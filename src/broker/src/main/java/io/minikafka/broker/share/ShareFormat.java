@@ -8,13 +8,6 @@ import io.minikafka.codec.Blob;
 
 /** The form in which a {@link ShareTake} reads its records. Used by one thread at a time. */
 public sealed interface ShareFormat permits ShareFormat.KafkaBatches, NativeRecords {
-  int maxRecords();
-
-  /** Whether the first batch is acquired whole, even if it exceeds {@link #maxRecords}. */
-  default boolean wholeBatch() {
-    return false;
-  }
-
   Fetcher.Limits limits(long offsets, Isolation isolation);
 
   /** How many bytes to read for the acquired offsets. */
@@ -31,16 +24,6 @@ public sealed interface ShareFormat permits ShareFormat.KafkaBatches, NativeReco
     private static final long RANGE_BYTES = 20;
 
     @Override
-    public int maxRecords() {
-      return request.maxRecords();
-    }
-
-    @Override
-    public boolean wholeBatch() {
-      return request.wholeBatch();
-    }
-
-    @Override
     public Fetcher.Limits limits(long offsets, Isolation isolation) {
       long overhead = PARTITION_BYTES * (1 + partitions) + RANGE_BYTES * offsets;
       return new Fetcher.Limits(
@@ -49,7 +32,7 @@ public sealed interface ShareFormat permits ShareFormat.KafkaBatches, NativeReco
 
     @Override
     public int maxBytes(ShareRead read, boolean hasKafkaBatches) {
-      return read.maxBytes(hasKafkaBatches || wholeBatch());
+      return read.maxBytes(hasKafkaBatches || request.wholeBatch());
     }
 
     @Override
@@ -58,7 +41,7 @@ public sealed interface ShareFormat permits ShareFormat.KafkaBatches, NativeReco
         int storedBytes = entries.length();
         Blob records = encoder.encode(entries, partition, fromOffset, aborted);
         if (records.length() > 0) {
-          read.scan((BufferPool.Loan) records, storedBytes);
+          read.scan((BufferPool.Loan) records, storedBytes, request.wholeBatch());
         }
         return records;
       };

@@ -51,6 +51,9 @@ public final class ShareRead {
    */
   private long coveredEnd;
 
+  /** Whether the worker also wants the rest of the first batch, if its offsets end inside it. */
+  private boolean wholeBatch;
+
   ShareRead(ShareWatches.Watch watch, PartitionId partition, List<DeliveredRange> acquired) {
     this.watch = watch;
     this.partition = partition;
@@ -73,7 +76,8 @@ public final class ShareRead {
    * Notes the Kafka batches of a read, and removes the batches that lie beyond the acquired
    * offsets.
    */
-  void scan(BufferPool.Loan records, int storedBytes) {
+  void scan(BufferPool.Loan records, int storedBytes, boolean wholeBatch) {
+    this.wholeBatch = wholeBatch;
     List<BatchSpan> all = BatchSpan.of(records.buffer().limit(records.length()));
     batches.clear();
     int keptBytes = 0;
@@ -173,11 +177,8 @@ public final class ShareRead {
 
   /**
    * Returns the adjustment for the coordinator, or empty if exactly the acquired offsets are sent.
-   *
-   * @param wholeBatch if the acquired offsets end inside their first batch, request the rest of
-   *     that batch
    */
-  Optional<Adjustment> adjustment(boolean wholeBatch) {
+  Optional<Adjustment> adjustment() {
     List<OffsetRange> absent = new ArrayList<>();
     long from = first;
     for (BatchSpan batch : batches) {

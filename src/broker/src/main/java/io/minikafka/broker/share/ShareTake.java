@@ -57,6 +57,7 @@ public final class ShareTake {
   private final ShareWorker worker;
   private final DataPlane data;
   private final ShareFormat format;
+  private final int maxRecords;
   private final int maxWaitMs;
   private final Map<PartitionId, Delivery> deliveries = new LinkedHashMap<>();
   private final Map<PartitionId, ShareRead> reads = new LinkedHashMap<>();
@@ -69,10 +70,11 @@ public final class ShareTake {
   final Map<PartitionId, Refusal> errors = new HashMap<>();
 
   /** The worker must already watch the topics. */
-  public ShareTake(ShareWorker worker, ShareFormat format, int maxWaitMs) {
+  public ShareTake(ShareWorker worker, ShareFormat format, int maxRecords, int maxWaitMs) {
     this.worker = worker;
     this.data = worker.client.data();
     this.format = format;
+    this.maxRecords = maxRecords;
     this.maxWaitMs = maxWaitMs;
   }
 
@@ -97,7 +99,7 @@ public final class ShareTake {
   private ShareRequest.Demand demand(int waitMs, Map<PartitionId, Long> startOffsets) {
     return new ShareRequest.Demand(
         wanted,
-        worker.shared.isDraining() ? 0 : format.maxRecords(),
+        worker.shared.isDraining() ? 0 : maxRecords,
         (int) Math.min(waitMs, data.limits().maxFetchWaitMs()),
         startOffsets,
         id -> data.topics().partition(id).filter(this::isReady).map(ShareFetch::bounds),
@@ -248,7 +250,7 @@ public final class ShareTake {
             awaitsBucket = true;
           });
       keep(id, read, results.get(i));
-      read.adjustment(format.wholeBatch()).ifPresent(one -> adjustments.put(id, one));
+      read.adjustment().ifPresent(one -> adjustments.put(id, one));
     }
     var adjust = new ShareRequest.Adjust(worker.holder, adjustments);
     // A shutdown stops the coordinator once all requests have responded, so give back unsent
@@ -275,7 +277,9 @@ public final class ShareTake {
     // OFFSET_OUT_OF_RANGE is not reported: retention has deleted the acquired offsets, and the next
     // take starts at the log start.
     if (result.error() != BrokerError.NONE && result.error() != BrokerError.OFFSET_OUT_OF_RANGE) {
-      errors.put(id, Refusal.of(result.error(), "Cannot read offset " + read.first));
+      String name = data.topics().nameOf(id.topicId()).orElse("") + "-" + id.partition();
+      String message = "%s: Cannot read offset %d (%s)".formatted(name, read.first, result.error());
+      errors.put(id, Refusal.of(result.error(), message));
     }
     if (read.madeProgress() || result.error() != BrokerError.NONE) {
       worker.onServed(id);

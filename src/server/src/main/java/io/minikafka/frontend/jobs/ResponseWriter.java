@@ -45,7 +45,8 @@ final class ResponseWriter {
   ResponseWriter(JobCall call, Jobs<?> jobs, Body body, Semaphore largeParts) {
     this.call = call;
     this.body = body;
-    this.readsFile = jobs.entries().stream().anyMatch(FileSlice.class::isInstance);
+    this.readsFile =
+        jobs.taken().stream().anyMatch(job -> job.value().entries() instanceof FileSlice);
     boolean isLarge = largeParts.tryAcquire();
     this.partBytes = isLarge ? LARGE_PART_BYTES : PART_BYTES;
     call.onEnd(() -> {

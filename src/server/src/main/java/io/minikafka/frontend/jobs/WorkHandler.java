@@ -52,9 +52,13 @@ final class WorkHandler {
   void next(JobCall call) {
     authorize(call);
     call.takePlace(Priority.WORKER, call.variable("topic"));
-    var request =
-        request(call, List.of(), 1, waitMs(call), one -> JobHeaders.ofRecord(RawRecord.of(one)));
-    var _ = take(call, request, jobs -> sendValue(call, jobs));
+    var _ =
+        take(
+            call,
+            List.of(),
+            1,
+            record -> JobHeaders.ofRecord(RawRecord.of(record)),
+            jobs -> sendValue(call, jobs));
   }
 
   /** Whether the body of {@code work} can be more than an empty object. */
@@ -65,15 +69,11 @@ final class WorkHandler {
   void work(JobCall call) {
     authorize(call);
     int max = call.parameters().text("max").map(WorkHandler::parseMax).orElse(1);
-    long waitMs = waitMs(call);
     var body = new RequestBody(call, JobsReader.MAX_BODY_BYTES, 0);
     call.takePlace(maySettle(call) ? Priority.RECEIPT : Priority.WORKER, call.variable("topic"));
     Consumer<List<Settlement>> proceed =
         settlements -> {
-          // A quota must not keep a worker from finishing its jobs.
-          int allowed = !settlements.isEmpty() && isOverQuota(call) ? 0 : max;
-          var request = request(call, settlements, allowed, waitMs, JobsJson.Head::of);
-          var ended = take(call, request, jobs -> sendJson(call, jobs));
+          var ended = take(call, settlements, max, JobsJson.Head::of, jobs -> sendJson(call, jobs));
           // The reservation covers the error texts until their fsync, also after a disconnect.
           body.releaseAfter(
               settlements.isEmpty() ? CompletableFuture.completedFuture(null) : ended);
@@ -96,30 +96,31 @@ final class WorkHandler {
         });
   }
 
-  private static <H> JobRequest<H> request(
-      JobCall call,
-      List<Settlement> settlements,
-      int max,
-      long waitMs,
-      Function<RecordView, H> head) {
-    return new JobRequest<>(
-        call.variable("group"), call.variable("topic"), settlements, max, waitMs, head);
-  }
-
   /**
    * @param send gets the jobs while the call is open, and must release them
    * @return a future that completes when the broker has ended the request
    */
   private <H> CompletableFuture<?> take(
-      JobCall call, JobRequest<H> request, Consumer<Jobs<H>> send) {
-    boolean onlyTakes = request.settlements().isEmpty() && request.maxJobs() > 0;
+      JobCall call,
+      List<Settlement> settlements,
+      int max,
+      Function<RecordView, H> head,
+      Consumer<Jobs<H>> send) {
+    long waitMs = call.parameters().duration("wait", MAX_WAIT).orElse(DEFAULT_WAIT).toMillis();
+    boolean onlyTakes = settlements.isEmpty() && max > 0;
     if (onlyTakes) {
       checkQuota(call);
     }
-    boolean isTurnedAway = onlyTakes && request.waitMs() > 0 && !startWaiting(call);
+    boolean isTurnedAway = onlyTakes && waitMs > 0 && !startWaiting(call);
     var ended = new CompletableFuture<Void>();
     call.work(
-        isTurnedAway ? request.withoutWait() : request,
+        new JobRequest<>(
+            call.variable("group"),
+            call.variable("topic"),
+            settlements,
+            max,
+            isTurnedAway ? 0 : waitMs,
+            head),
         reply -> {
           ended.complete(null);
           call.place().stopWaiting();
@@ -138,10 +139,6 @@ final class WorkHandler {
     call.checkQuota(call.data().security().quotas().fetch(), "fetch");
   }
 
-  private static boolean isOverQuota(JobCall call) {
-    return call.data().security().quotas().fetch().delayMs(call.caller().principal()) > 0;
-  }
-
   private static int parseMax(String text) {
     if (!DIGITS.matcher(text).matches() || Integer.parseInt(text) > JobsReader.MAX_JOBS) {
       throw JobError.badRequest(
@@ -149,10 +146,6 @@ final class WorkHandler {
               .formatted(JobsReader.MAX_JOBS, Echo.of(text)));
     }
     return Integer.parseInt(text);
-  }
-
-  private static long waitMs(JobCall call) {
-    return call.parameters().duration("wait", MAX_WAIT).orElse(DEFAULT_WAIT).toMillis();
   }
 
   private static boolean startWaiting(JobCall call) {
