@@ -50,7 +50,7 @@ import java.util.function.Consumer;
  * for workers is this operation. It runs on the request's thread, in four steps:
  *
  * <ol>
- *   <li>{@link #authorize}: a refusal here leaves every receipt as it was.
+ *   <li>{@link #authorize}: a refusal in the first round leaves every receipt as it was.
  *   <li>{@link #settleAndTake}: one event of the coordinator applies the receipts and locks jobs,
  *       with one fsync. Only a request without receipts waits for a job.
  *   <li>{@link #read}: {@link ShareTake} reads the locked records.
@@ -59,13 +59,16 @@ import java.util.function.Consumer;
  *
  * <p><b>If the take fails,</b> the receipts stay applied, and the request succeeds without jobs.
  * After an error, the worker would send its receipts again, and find them all gone. Only a request
- * without receipts gets the take's error.
+ * without receipts gets the take's error. A user who loses a right meanwhile is still refused, and
+ * the receipts stay applied then too.
  *
  * <p><b>If settling fails,</b> the request fails and gets no job. Either the group has refused a
  * receipt and applied the others, or the coordinator has failed and may have applied them.
  *
  * <p><b>If the worker disconnects,</b> its receipts are still applied, and their error texts are
- * kept. The jobs that the request has locked are released, and use no attempt.
+ * kept. The jobs that the request has locked are released, and use no attempt. That holds until the
+ * response begins; see {@link Jobs#giveBack}. From then on the worker may have the jobs, so they
+ * use an attempt, and stay locked until they are settled or their locks expire.
  */
 public final class Work<H> {
   /** The fetcher delays a read this long for a quota. A longer delay is left to the client. */
@@ -79,7 +82,7 @@ public final class Work<H> {
     SETTLING,
     /** The receipts are applied, or there are none. */
     TAKING,
-    /** The worker has disconnected, and the step in flight is the last. */
+    /** The worker has disconnected. {@link ShareTake} then reads nothing, and no step repeats. */
     ABANDONED,
     FINISHED
   }

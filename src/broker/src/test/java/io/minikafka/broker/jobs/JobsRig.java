@@ -141,12 +141,12 @@ final class JobsRig implements AutoCloseable {
   }
 
   /** Starts a request, but runs none of its later steps. */
-  Request begin(long waitMs) {
+  Request begin(long waitMs, Settlement... settlements) {
     var reply = new CompletableFuture<Reply<Optional<Taken>>>();
     return new Request(
         reply,
         start(
-            new JobRequest<>("g", "t", List.of(), 1, waitMs, RecordView::timestamp),
+            new JobRequest<>("g", "t", List.of(settlements), 1, waitMs, RecordView::timestamp),
             result -> reply.complete(result.map(jobs -> read(jobs).stream().findFirst()))));
   }
 

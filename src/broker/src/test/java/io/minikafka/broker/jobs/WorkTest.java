@@ -185,6 +185,33 @@ class WorkTest {
     }
   }
 
+  @Test
+  void failedTakeLeavesTheReceiptsApplied() {
+    rig.send(0, "done", "unreadable");
+    Taken done = rig.take().orElseThrow();
+    rig.broker.store(rig.topic, 0).readFailure = Optional.of(new IOException("a deliberate fault"));
+
+    assertEquals(new Worked(List.of(), List.of()), worked(rig.work(1, as(FINISH, done))));
+    rig.broker.store(rig.topic, 0).readFailure = Optional.empty();
+    Worked again = worked(rig.work(1, as(FINISH, done)));
+    assertEquals(List.of(done.receipt()), again.gone());
+    assertEquals(List.of("unreadable#1"), again.names());
+  }
+
+  @Test
+  void disconnectLeavesTheReceiptsAppliedAndReleasesTheNewJob() {
+    rig.send(0, "done", "next");
+    Taken done = rig.take().orElseThrow();
+
+    Request request = rig.begin(0, as(FINISH, done));
+    request.abandon().run();
+    rig.advanceMs(0);
+
+    assertInstanceOf(Reply.Abandoned.class, request.reply().resultNow());
+    assertEquals(BrokerError.NOT_OWNER, rig.settle(done.receipt(), FINISH));
+    assertEquals(List.of("next#1"), worked(rig.work(9)).names());
+  }
+
   private static Settlement as(Action action, Taken job) {
     return new Settlement(job.receipt(), action, "", 0);
   }
