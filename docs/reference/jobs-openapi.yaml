@@ -33,11 +33,27 @@ paths:
           schema: {type: string}
         - name: at
           in: query
-          description: The due time, only in a schedule. A duration after now, or RFC 3339 with a zone.
+          description: >-
+            The due time, on a queue or a schedule. A duration after now, or RFC 3339 with a zone.
+            A queue passes the job to its schedule; it needs id, and refuses key.
           schema: {type: string, examples: ["+1d", "2027-01-31T12:00:00Z"]}
+        - name: id
+          in: query
+          description: >-
+            1 to 256 bytes of UTF-8. With at or cron, it becomes the job's key, and replaces the job
+            that waits under it. On a schedule, it is another name for key.
+          schema: {type: string}
+        - name: cron
+          in: query
+          description: Repeats the job. It is routed like at, and excludes it. Sending it again neither adds nor loses a run.
+          schema: {type: string, examples: ["0 6 * * mon-fri", "@daily"]}
+        - name: zone
+          in: query
+          description: The time zone of cron.
+          schema: {type: string, default: UTC, examples: [Europe/Berlin]}
         - name: "null"
           in: query
-          description: Sends a null value, which cancels a scheduled job. The body must be empty.
+          description: Sends a null value; the body must be empty. With at=now, it cancels the delayed job with this id or key.
           schema: {type: boolean, default: false}
         - name: header
           in: query
@@ -58,19 +74,14 @@ paths:
           description: The record is fsynced, whatever the topic's flush.policy is.
           content:
             application/json:
-              schema:
-                type: object
-                required: [partition, offset]
-                properties:
-                  partition: {type: integer}
-                  offset: {type: integer, format: int64}
+              schema: {$ref: "#/components/schemas/Position"}
         "400": {$ref: "#/components/responses/Invalid"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/UnknownTopic"}
         "405": {$ref: "#/components/responses/OtherMethod"}
         "408": {$ref: "#/components/responses/SlowBody"}
-        "409": {$ref: "#/components/responses/OtherHash"}
+        "409": {$ref: "#/components/responses/SendConflict"}
         "413": {$ref: "#/components/responses/TooLarge"}
         "414": {$ref: "#/components/responses/LongUrl"}
         "429": {$ref: "#/components/responses/TooMany"}
@@ -84,6 +95,7 @@ paths:
       description: >-
         Has the rights and limits of send. The batch is validated whole, so any 4xx stores nothing.
         If one job is at fault, the 400, 409 or 413 has its index; send the others again.
+        On a queue, either all jobs have at or cron, or none.
         Jobs without a key share one partition. Keep a batch to about 1 MiB: it is refused above
         2 MiB of keys, values and headers, or 7 MiB of JSON. One job of the largest size always fits.
       parameters:
@@ -114,7 +126,7 @@ paths:
         "404": {$ref: "#/components/responses/UnknownTopic"}
         "405": {$ref: "#/components/responses/OtherMethod"}
         "408": {$ref: "#/components/responses/SlowBody"}
-        "409": {$ref: "#/components/responses/OtherHash"}
+        "409": {$ref: "#/components/responses/SendConflict"}
         "413": {$ref: "#/components/responses/TooLarge"}
         "414": {$ref: "#/components/responses/LongUrl"}
         "429": {$ref: "#/components/responses/TooMany"}
@@ -468,6 +480,8 @@ components:
       properties:
         partition: {type: integer}
         offset: {type: integer, format: int64}
+        topic: {description: "The schedule that holds a queue's delayed job; the position is in it.", type: string}
+        id: {description: Present with topic., type: string}
     Content:
       description: Text, which is stored as UTF-8. An object or array is stored as compact JSON.
       type: [string, object, array, "null"]
@@ -494,6 +508,9 @@ components:
               value: {$ref: "#/components/schemas/Content"}
               valueBase64: {$ref: "#/components/schemas/Base64"}
         at: {description: As in send., type: [string, "null"], examples: ["+1d", "2027-01-31T12:00:00Z"]}
+        id: {description: As in send., type: [string, "null"]}
+        cron: {description: As in send., type: [string, "null"]}
+        zone: {description: As in send., type: [string, "null"]}
     Job:
       description: >-
         Bytes that are not text are in the field with the suffix Base64, and the other field is absent.
@@ -530,6 +547,8 @@ components:
         retrying: {type: integer, format: int64}
         failed: {type: integer, format: int64}
         waitingAtMost: {description: "Whether waiting is an upper bound, because of transactions or compaction.", type: boolean}
+        delayed: {description: "The jobs in the queue's schedule; a recurring one counts once. Absent without a schedule.", type: integer}
+        delayedAtLeast: {description: "Present if delayed is a lower bound, because not all of them are in memory.", type: boolean}
         stopped:
           description: Present while a limit keeps new jobs waiting. Retries that are due still run.
           type: object
@@ -618,8 +637,10 @@ components:
     Conflict:
       description: The group is not a share group, has renewal disabled, or is new to a used topic and needs `group reset`.
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
-    OtherHash:
-      description: The record is a tombstone, another hash probably placed its key, and the key is not among the newest records of its own partition.
+    SendConflict:
+      description: >-
+        The job is delayed, and the queue's schedule is missing or has another target. Or the record is a tombstone,
+        another hash probably placed its key, and the key is not among the newest records of its own partition.
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
     Gone:
       description: The receipt's lock, group or topic is gone. A repeated accept gets this too.

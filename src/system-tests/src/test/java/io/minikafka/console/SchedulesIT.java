@@ -20,7 +20,7 @@ import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.admin.v1.ScheduleServiceGrpc;
 import io.minikafka.admin.v1.ScheduleServiceListJobsRequest;
 import io.minikafka.admin.v1.ScheduleServiceListRequest;
-import io.minikafka.admin.v1.ScheduleServiceRegisterJobsRequest;
+import io.minikafka.admin.v1.ScheduleServiceSendJobsRequest;
 import io.minikafka.admin.v1.SchemaServiceGrpc;
 import io.minikafka.admin.v1.SchemaServiceRegisterRequest;
 import io.minikafka.admin.v1.TopicServiceCreateRequest;
@@ -327,13 +327,13 @@ class SchedulesIT {
   @Test
   void aRecurringJobIsShownEditedRunAndCancelled() throws Exception {
     createSchedule("digest");
-    var request = ScheduleServiceRegisterJobsRequest.newBuilder().setTopic("digest");
+    var request = ScheduleServiceSendJobsRequest.newBuilder().setTopic("digest");
     request.getRecurrenceBuilder().setCron("@yearly").setZone("Europe/Berlin");
     request
         .addJobsBuilder()
         .setKey(ByteString.copyFromUtf8("k"))
         .setValue(ByteString.copyFromUtf8("old"));
-    ScheduleServiceGrpc.newBlockingStub(admin).registerJobs(request.build());
+    ScheduleServiceGrpc.newBlockingStub(admin).sendJobs(request.build());
     Instant due = waiting("digest").getFirst().due;
 
     String edit = "/ui/topics/digest/records/produce?partition=0&offset=0";

@@ -4,8 +4,10 @@ import static io.minikafka.result.Futures.then;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.broker.schedule.Registrations.Request;
 import io.minikafka.broker.schedule.ScheduledJobStatus.State;
+import io.minikafka.broker.schedule.cron.Recurrence;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
@@ -23,7 +25,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>A registration always appends, and so replaces the job with its ID. If that job is overdue,
  * the new one keeps its time, because the run would otherwise be lost. If not, it is due at its
- * next occurrence. Registering a job again therefore neither adds nor removes a run.
+ * next occurrence. Registering a job again therefore neither adds nor removes a run. A request may
+ * also have jobs without cron headers, and cancellations, which keep their timestamps.
  *
  * <p>Only the overdue jobs matter, and the window normally has all of them. The lookup then reads
  * just the records that the window has not seen, however long the log is.
@@ -44,7 +47,7 @@ final class RegistrationWrite {
       Target schedule, List<Request> requests, NextRuns nextRuns, Delivery.Dependencies shared) {
     this.schedule = schedule;
     this.requests = requests;
-    this.ids = requests.stream().flatMap(one -> one.jobs().stream()).map(RecurringJob::id).toList();
+    this.ids = requests.stream().flatMap(one -> one.jobs().stream()).map(RawRecord::key).toList();
     this.nextRuns = nextRuns;
     this.lookup = shared.lookup(schedule, new JobSelection.Keys(ids));
     this.nowMs = shared.clock().getAsLong();
@@ -95,7 +98,7 @@ final class RegistrationWrite {
   }
 
   private Result<List<Position>> add(
-      List<RecurringJob> jobs, List<ScheduledJobStatus> before, Arena arena) {
+      List<RawRecord> jobs, List<ScheduledJobStatus> before, Arena arena) {
     if (before.stream().anyMatch(old -> old.state() == State.IN_TRANSACTION)) {
       return Result.refused(
           BrokerError.STATE_MOVED,
@@ -103,20 +106,26 @@ final class RegistrationWrite {
     }
     List<Position> runs = new ArrayList<>();
     for (int i = 0; i < jobs.size(); i++) {
-      long dueMs = dueMs(jobs.get(i), before.get(i));
+      RawRecord job = jobs.get(i);
+      long dueMs = dueMs(job, before.get(i));
       // Other appends are held back, so the records get the next offsets.
       runs.add(new Position(dueMs, schedule.partition().resumeOffset() + batches.size()));
-      batches.add((CheckedBatch) jobs.get(i).dueAt(dueMs).toBatch(arena));
+      var run = new RawRecord(dueMs, job.key(), job.value(), job.headers());
+      batches.add((CheckedBatch) run.toBatch(arena));
     }
     return Result.done(runs);
   }
 
-  private long dueMs(RecurringJob job, ScheduledJobStatus before) {
+  private long dueMs(RawRecord job, ScheduledJobStatus before) {
+    Recurrence recurrence = Recurrence.of(job).orElse(null);
+    if (recurrence == null) {
+      return job.timestamp();
+    }
     Position old = before.state() == State.WAITING ? before.job().orElseThrow() : Position.END;
     OptionalLong ranMs = nextRuns.copiedMs(old);
     if (ranMs.isPresent()) {
-      return job.recurrence().afterMs(ranMs.getAsLong());
+      return recurrence.afterMs(ranMs.getAsLong());
     }
-    return old.dueMs() <= nowMs ? old.dueMs() : job.recurrence().afterMs(nowMs);
+    return old.dueMs() <= nowMs ? old.dueMs() : recurrence.afterMs(nowMs);
   }
 }

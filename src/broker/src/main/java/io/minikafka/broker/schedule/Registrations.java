@@ -1,5 +1,6 @@
 package io.minikafka.broker.schedule;
 
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import java.util.ArrayDeque;
@@ -22,9 +23,9 @@ final class Registrations {
   /**
    * @param result the next run of each job
    */
-  record Request(List<RecurringJob> jobs, CompletableFuture<Result<List<Position>>> result) {}
+  record Request(List<RawRecord> jobs, CompletableFuture<Result<List<Position>>> result) {}
 
-  synchronized CompletableFuture<Result<List<Position>>> add(List<RecurringJob> jobs) {
+  synchronized CompletableFuture<Result<List<Position>>> add(List<RawRecord> jobs) {
     var request = new Request(jobs, new CompletableFuture<>());
     waiting.add(request);
     return request.result;
@@ -43,7 +44,7 @@ final class Registrations {
       Request request = waiting.remove();
       taken.add(request);
       jobs += request.jobs.size();
-      bytes += request.jobs.stream().mapToLong(job -> job.dueAt(0).entryBytes()).sum();
+      bytes += request.jobs.stream().mapToLong(RawRecord::entryBytes).sum();
     }
     return taken;
   }

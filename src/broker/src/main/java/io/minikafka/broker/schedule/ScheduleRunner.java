@@ -3,6 +3,7 @@ package io.minikafka.broker.schedule;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.broker.schedule.Delivery.Next;
 import io.minikafka.broker.schedule.ScheduleStatus.Cause;
 import io.minikafka.result.BrokerError;
@@ -103,7 +104,7 @@ final class ScheduleRunner {
   }
 
   /** See {@link Schedules#register}. */
-  synchronized CompletableFuture<Result<List<Position>>> register(List<RecurringJob> jobs) {
+  synchronized CompletableFuture<Result<List<Position>>> register(List<RawRecord> jobs) {
     if (task.isStopped()) {
       return Result.refusedFuture(stopReason());
     }

@@ -1,6 +1,7 @@
 package io.minikafka.broker.schedule;
 
 import io.minikafka.Timers;
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
@@ -139,9 +140,11 @@ public final class Schedules {
     return runner(schedule).compose(runner -> runner.betweenSteps(change));
   }
 
-  /** Stores jobs that have passed the checks of an append; see {@link RegistrationWrite}. */
-  public CompletableFuture<Result<List<Position>>> register(
-      Topic schedule, List<RecurringJob> jobs) {
+  /**
+   * Stores jobs that have passed the checks of an append; see {@link RegistrationWrite}. Keep their
+   * buffers until the result completes.
+   */
+  public CompletableFuture<Result<List<Position>>> register(Topic schedule, List<RawRecord> jobs) {
     return runner(schedule).compose(runner -> runner.register(jobs));
   }
 

@@ -91,8 +91,8 @@ final class RecurringWorld {
       recurrence = done(Recurrence.parse("*/%d * * * *".formatted(minutes), Optional.empty()));
     }
 
-    RecurringJob definition() {
-      return done(RecurringJob.of(bytes(id), bytes("v"), _ -> {}, recurrence));
+    RawRecord dueAt(long dueMs) {
+      return new RawRecord(dueMs, bytes(id), bytes("v"), recurrence.addTo(_ -> {}));
     }
 
     JobSelection selection() {
@@ -249,12 +249,13 @@ final class RecurringWorld {
     }
     if (registersBlindly) {
       for (Job job : sent) {
-        RawRecord record = job.definition().dueAt(job.recurrence.afterMs(nowMs()));
+        RawRecord record = job.dueAt(job.recurrence.afterMs(nowMs()));
         append(record, stored -> onRegistered(job, stored));
       }
     } else if (!sent.isEmpty()) {
       broker.whenDone(
-          broker.schedules.register(topic("later"), sent.stream().map(Job::definition).toList()),
+          broker.schedules.register(
+              topic("later"), sent.stream().map(job -> job.dueAt(0)).toList()),
           result -> sent.forEach(job -> onRegistered(job, result instanceof Result.Done<?>)));
     }
   }

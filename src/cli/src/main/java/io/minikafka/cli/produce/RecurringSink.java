@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.minikafka.TopicPartition;
 import io.minikafka.admin.v1.AppendRecord;
 import io.minikafka.admin.v1.JobVersion;
-import io.minikafka.admin.v1.ScheduleServiceRegisterJobsRequest;
+import io.minikafka.admin.v1.ScheduleServiceSendJobsRequest;
 import io.minikafka.cli.command.AdminOption;
 import io.minikafka.client.Ack;
 import io.minikafka.client.Durability;
@@ -22,7 +22,7 @@ final class RecurringSink implements RecordSink {
   private static final int BATCH_JOBS = 500;
   private static final int BATCH_BYTES = 48 << 10;
 
-  private final ScheduleServiceRegisterJobsRequest.Builder batch;
+  private final ScheduleServiceSendJobsRequest.Builder batch;
   private final AdminOption admin;
   private final ProduceOutcome outcome;
   private long batchBytes;
@@ -30,7 +30,7 @@ final class RecurringSink implements RecordSink {
 
   RecurringSink(
       String topic, String cron, @Nullable String zone, AdminOption admin, ProduceOutcome outcome) {
-    this.batch = ScheduleServiceRegisterJobsRequest.newBuilder().setTopic(topic);
+    this.batch = ScheduleServiceSendJobsRequest.newBuilder().setTopic(topic);
     this.admin = admin;
     this.outcome = outcome;
     batch.getRecurrenceBuilder().setCron(cron);
@@ -65,12 +65,12 @@ final class RecurringSink implements RecordSink {
     if (batch.getJobsCount() == 0) {
       return;
     }
-    ScheduleServiceRegisterJobsRequest request = batch.build();
+    ScheduleServiceSendJobsRequest request = batch.build();
     batch.clearJobs();
     batchBytes = 0;
     List<SendCallback> callbacks =
         request.getJobsList().stream().map(job -> outcome.of(job.getValue().size())).toList();
-    List<JobVersion> runs = admin.schedules(stub -> stub.registerJobs(request)).getJobsList();
+    List<JobVersion> runs = admin.schedules(stub -> stub.sendJobs(request)).getJobsList();
     var partition = new TopicPartition(request.getTopic(), 0);
     for (int i = 0; i < runs.size(); i++) {
       long offset = runs.get(i).getOffset();

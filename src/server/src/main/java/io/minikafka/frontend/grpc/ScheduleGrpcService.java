@@ -16,12 +16,12 @@ import io.minikafka.admin.v1.ScheduleServiceListRequest;
 import io.minikafka.admin.v1.ScheduleServiceListResponse;
 import io.minikafka.admin.v1.ScheduleServicePauseRequest;
 import io.minikafka.admin.v1.ScheduleServicePauseResponse;
-import io.minikafka.admin.v1.ScheduleServiceRegisterJobsRequest;
-import io.minikafka.admin.v1.ScheduleServiceRegisterJobsResponse;
 import io.minikafka.admin.v1.ScheduleServiceResumeRequest;
 import io.minikafka.admin.v1.ScheduleServiceResumeResponse;
 import io.minikafka.admin.v1.ScheduleServiceRunJobsRequest;
 import io.minikafka.admin.v1.ScheduleServiceRunJobsResponse;
+import io.minikafka.admin.v1.ScheduleServiceSendJobsRequest;
+import io.minikafka.admin.v1.ScheduleServiceSendJobsResponse;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.append.Destination;
 import io.minikafka.broker.records.keys.KeyPlacement;
@@ -151,11 +151,9 @@ public class ScheduleGrpcService implements ScheduleService {
   }
 
   @Override
-  public Uni<ScheduleServiceRegisterJobsResponse> registerJobs(
-      ScheduleServiceRegisterJobsRequest request) {
+  public Uni<ScheduleServiceSendJobsResponse> sendJobs(ScheduleServiceSendJobsRequest request) {
     return calls.ask(
         (controls, caller) -> {
-          Access access = controls.security().access(caller);
           var to =
               new Destination(
                   request.getTopic(),
@@ -163,18 +161,18 @@ public class ScheduleGrpcService implements ScheduleService {
                   KeyPlacement.always(TopicKeys.DEFAULT),
                   request.getValidateOnly(),
                   controls.security().quotas().produce());
-          return ScheduleMessages.recurringJobs(request)
-              .compose(jobs -> controls.schedules().registerJobs(caller, access, to, jobs));
+          return ScheduleMessages.newJobs(request, controls.schedules().nowMs())
+              .compose(jobs -> controls.schedules().sendJobs(caller, to, jobs));
         },
         field ->
             switch (field) {
               case "cron", "zone" -> "recurrence." + field;
               case "id" -> "jobs.key";
-              case "value" -> "jobs.value";
+              case "value", "headers" -> "jobs." + field;
               default -> field;
             },
         runs ->
-            ScheduleServiceRegisterJobsResponse.newBuilder()
+            ScheduleServiceSendJobsResponse.newBuilder()
                 .addAllJobs(runs.stream().map(ScheduleMessages::version).toList())
                 .build());
   }

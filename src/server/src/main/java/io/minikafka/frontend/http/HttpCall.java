@@ -72,7 +72,7 @@ public abstract class HttpCall<E extends RuntimeException> {
   }
 
   /** Refuses the request unless the broker is serving. */
-  protected final ControlPlane controls() {
+  public final ControlPlane controls() {
     Optional<String> fenced = broker.whyFenced();
     if (fenced.isPresent()) {
       throw unavailable(fenced.get());

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 /** The routes, with their query parameters. */
 @SuppressWarnings("ImmutableEnumChecker") // The lists are unmodifiable.
 enum JobRoute {
-  SEND("/v1/topics/{topic}/records", "key", "at", "null", "header"),
+  SEND("/v1/topics/{topic}/records", "key", "at", "id", "cron", "zone", "null", "header"),
   BATCH("/v1/topics/{topic}/batch"),
   NEXT("/v1/groups/{group}/topics/{topic}/next", "wait"),
   WORK("/v1/groups/{group}/topics/{topic}/work", "max", "wait"),

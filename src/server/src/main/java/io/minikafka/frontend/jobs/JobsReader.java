@@ -10,6 +10,7 @@ import io.minikafka.broker.jobs.Receipt;
 import io.minikafka.broker.jobs.Settlement;
 import io.minikafka.broker.queue.JobErrors;
 import io.minikafka.broker.records.scan.RawRecord;
+import io.minikafka.broker.schedule.send.NewJob;
 import io.minikafka.group.share.Acknowledgement;
 import io.minikafka.group.share.Acknowledgement.Action;
 import io.minikafka.record.Header;
@@ -21,11 +22,11 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,16 +76,13 @@ final class JobsReader extends RecordJsonReader {
     super(FACTORY.createParser(in), MAX_VALUE_BYTES);
   }
 
-  /**
-   * @param timestamps returns a job's timestamp, given its due time
-   */
-  static List<RawRecord> jobs(ByteBuffer body, ToLongFunction<Optional<String>> timestamps) {
+  static List<NewJob> jobs(ByteBuffer body, Instant now) {
     // The parser would turn some malformed sequences into other characters.
     if (!Utf8.isWellFormed(body, 0, body.limit())) {
       throw JobError.badRequest("The body is not UTF-8; send binary data as valueBase64");
     }
-    List<RawRecord> jobs = new ArrayList<>();
-    read(body, in -> in.readJobs(jobs, timestamps));
+    List<NewJob> jobs = new ArrayList<>();
+    read(body, in -> in.readJobs(jobs, now));
     return jobs;
   }
 
@@ -124,8 +122,7 @@ final class JobsReader extends RecordJsonReader {
     }
   }
 
-  private void readJobs(List<RawRecord> jobs, ToLongFunction<Optional<String>> timestamps)
-      throws IOException {
+  private void readJobs(List<NewJob> jobs, Instant now) throws IOException {
     String shape = "The body must be {\"jobs\":[{\"value\":...}]}, without other fields";
     expect(JsonToken.START_OBJECT, shape);
     if (!"jobs".equals(json.nextFieldName()) || json.nextToken() != JsonToken.START_ARRAY) {
@@ -135,9 +132,9 @@ final class JobsReader extends RecordJsonReader {
     while (json.nextToken() != JsonToken.END_ARRAY) {
       checkCount(jobs, "jobs");
       index = jobs.size();
-      jobs.add(readJob(timestamps));
+      jobs.add(readJob(now));
       index = -1;
-      bytes += jobs.getLast().entryBytes();
+      bytes += jobs.getLast().record().entryBytes();
       if (bytes > MAX_RECORDS_BYTES) {
         throw tooLarge("The jobs exceed 2 MiB together; split the batch");
       }
@@ -152,20 +149,28 @@ final class JobsReader extends RecordJsonReader {
     }
   }
 
-  private RawRecord readJob(ToLongFunction<Optional<String>> timestamps) throws IOException {
+  private NewJob readJob(Instant now) throws IOException {
     expect(JsonToken.START_OBJECT, "a job must be a JSON object");
     var key = new BytesField("key");
     var value = new BytesField("value");
     List<Header> list = List.of();
+    var id = new BytesField("id");
     Optional<String> at = Optional.empty();
+    Optional<String> cron = Optional.empty();
+    Optional<String> zone = Optional.empty();
     for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
       boolean isNull = json.nextToken() == JsonToken.VALUE_NULL;
       switch (field) {
         case "key", "keyBase64" -> readBytes(field, key);
         case "value", "valueBase64" -> readBytes(field, value);
         case "headers" -> list = isNull ? list : readHeaders();
-        case "at" -> at = isNull ? at : Optional.of(readString("at"));
-        default -> throw unknown(field, "key, keyBase64, value, valueBase64, headers or at");
+        case "id" -> readId(id);
+        case "at" -> at = readOptional(field);
+        case "cron" -> cron = readOptional(field);
+        case "zone" -> zone = readOptional(field);
+        default ->
+            throw unknown(
+                field, "key, keyBase64, value, valueBase64, headers, id, at, cron or zone");
       }
     }
     if (!value.isPresent) {
@@ -174,14 +179,18 @@ final class JobsReader extends RecordJsonReader {
     if (value.bytes != null && value.bytes.length > MAX_VALUE_BYTES) {
       throw tooLarge("the value exceeds the limit of %d bytes".formatted(MAX_VALUE_BYTES));
     }
-    var job =
-        new RawRecord(
-            timestamps.applyAsLong(at),
-            wrap(key.bytes),
-            wrap(value.bytes),
-            RawRecord.Headers.of(list));
-    JobHeaders.checkSize(job);
-    return job;
+    return JobTiming.parse(at, cron, zone, now)
+        .job(wrap(id.bytes), wrap(key.bytes), wrap(value.bytes), RawRecord.Headers.of(list));
+  }
+
+  private void readId(BytesField id) throws IOException {
+    if (readOptional("id").isPresent()) {
+      readBytes("id", id);
+    }
+  }
+
+  private Optional<String> readOptional(String name) throws IOException {
+    return json.hasToken(JsonToken.VALUE_NULL) ? Optional.empty() : Optional.of(readString(name));
   }
 
   private static @Nullable ByteBuffer wrap(byte @Nullable [] bytes) {

@@ -1,38 +1,38 @@
 package io.minikafka.frontend.jobs;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.minikafka.broker.append.AppendedRecord;
 import io.minikafka.broker.append.Destination;
-import io.minikafka.broker.append.RecordAppender;
 import io.minikafka.broker.records.keys.KeyPlacement;
 import io.minikafka.broker.records.keys.TopicKeys;
 import io.minikafka.broker.records.scan.RawRecord;
+import io.minikafka.broker.schedule.send.JobRouting;
+import io.minikafka.broker.schedule.send.JobSend;
+import io.minikafka.broker.schedule.send.NewJob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.frontend.http.JobPaths;
-import io.minikafka.partition.Durability;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.result.Refusal;
 import io.minikafka.security.acl.Operation;
 import io.minikafka.security.acl.ResourceType;
 import io.minikafka.security.quota.Throttle;
-import io.minikafka.text.Times;
 import io.minikafka.topic.Topic;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.StringJoiner;
-import java.util.regex.Pattern;
+import java.util.function.IntFunction;
 
 /**
  * Appends a request's body as one record or as a batch of jobs, and responds when all is fsynced.
  * All that can be checked without the body is checked first, so a refused request takes no memory.
  */
 final class SendHandler {
-  /** The unescaped plus sign of a delay or a UTC offset, which form decoding turns into a space. */
-  private static final Pattern LOST_PLUS = Pattern.compile("(^|:[\\d.]+) (?=\\d)");
-
   private static final KeyPlacement DEFAULT_KEYS = KeyPlacement.always(TopicKeys.DEFAULT);
 
   private final long bodyTimeoutMs;
@@ -45,18 +45,26 @@ final class SendHandler {
 
   void sendOne(JobCall call) {
     Parameters parameters = call.parameters();
-    Topic topic = begin(call, DEFAULT_KEYS).topic();
-    Optional<String> at = parameters.text("at");
-    long timestamp = timestamp(topic, at);
+    Destination to = admit(call, DEFAULT_KEYS);
+    var timing =
+        JobTiming.parse(
+            parameters.text("at"),
+            parameters.text("cron"),
+            parameters.text("zone"),
+            clock.instant());
+    ByteBuffer id = parameters.bytes("id").map(Bytes::buffer).orElse(null);
     ByteBuffer key = parameters.bytes("key").map(Bytes::buffer).orElse(null);
     var headers =
         RawRecord.Headers.of(
             JobHeaders.ofRequest(call.request().headers(), parameters.texts("header")));
-    var head = new RawRecord(timestamp, key, null, headers);
-    JobHeaders.checkSize(head);
     boolean isNull = isNull(parameters);
+    NewJob head = timing.job(id, key, isNull ? null : Bytes.EMPTY.buffer(), headers);
+    JobSend send = begin(call, to, List.of(head));
+    JobError.throwIfPresent(send.check(head));
+    Topic topic = send.routing().named();
     var body =
-        new RequestBody(call, JobsReader.MAX_VALUE_BYTES, BatchMarker.BYTES + head.entryBytes());
+        new RequestBody(
+            call, JobsReader.MAX_VALUE_BYTES, BatchMarker.BYTES + head.record().entryBytes());
     call.takePlace(JobPlaces.Priority.SENDER, topic.name());
     body.read(
         bodyTimeoutMs,
@@ -64,52 +72,37 @@ final class SendHandler {
           if (isNull && value.hasRemaining()) {
             throw JobError.badRequest("A request with null=true must have no body");
           }
-          if (!isNull && !value.hasRemaining() && at.isEmpty() && isSchedule(topic)) {
+          if (!isNull && !value.hasRemaining() && !head.isDelayed() && isSchedule(topic)) {
             throw JobError.badRequest(
                 "An empty body is a job that runs now; add null=true to cancel the job, or 'at' to send it");
           }
-          var record = new RawRecord(timestamp, key, isNull ? null : value, headers);
-          place(call, topic, List.of(record), body);
+          place(call, topic, List.of(isNull ? head : timing.job(id, key, value, headers)), body);
         });
   }
 
   void sendBatch(JobCall call) {
-    Topic topic = begin(call, DEFAULT_KEYS).topic();
+    Topic topic = begin(call, admit(call, DEFAULT_KEYS), List.of()).routing().named();
     var body = new RequestBody(call, JobsReader.MAX_BODY_BYTES, 0);
     call.takePlace(JobPlaces.Priority.SENDER, topic.name());
     body.read(
-        bodyTimeoutMs,
-        json -> place(call, topic, JobsReader.jobs(json, at -> timestamp(topic, at)), body));
+        bodyTimeoutMs, json -> place(call, topic, JobsReader.jobs(json, clock.instant()), body));
   }
 
-  private static RecordAppender begin(JobCall call, KeyPlacement keys) {
+  private static Destination admit(JobCall call, KeyPlacement keys) {
     String name = call.variable("topic");
     call.authorize(Operation.WRITE, ResourceType.TOPIC, name);
     Throttle quota = call.data().security().quotas().produce();
     // Unlike the appender's refusal, this one has a Retry-After header.
     call.checkQuota(quota, "produce");
-    var to = new Destination(name, OptionalInt.empty(), keys, false, quota);
-    return JobError.orThrow(RecordAppender.begin(call.data().locator(), call.caller(), to));
+    return new Destination(name, OptionalInt.empty(), keys, false, quota);
+  }
+
+  private static JobSend begin(JobCall call, Destination to, List<NewJob> jobs) {
+    return JobError.orThrow(call.controls().schedules().beginSend(call.caller(), to, jobs));
   }
 
   private static boolean isSchedule(Topic topic) {
-    return topic.partitions().getFirst().settings().timestamps().dueTimes();
-  }
-
-  private long timestamp(Topic topic, Optional<String> at) {
-    if (at.isEmpty()) {
-      return clock.millis();
-    }
-    if (!isSchedule(topic)) {
-      throw JobError.badRequest(
-          "Topic '%s' is not a schedule, so it delivers every job at once; 'at' and cancellations need a topic with schedule.target.topic"
-              .formatted(topic.name()));
-    }
-    try {
-      return Times.dueTimestamp(LOST_PLUS.matcher(at.get()).replaceAll("$1+"), clock.instant());
-    } catch (IllegalArgumentException e) {
-      throw JobError.badRequest("at: " + e.getMessage());
-    }
+    return topic.entry().own().isSchedule();
   }
 
   private static boolean isNull(Parameters parameters) {
@@ -120,58 +113,72 @@ final class SendHandler {
     };
   }
 
-  private static void place(JobCall call, Topic topic, List<RawRecord> records, RequestBody body) {
+  private static void place(JobCall call, Topic topic, List<NewJob> jobs, RequestBody body) {
     List<byte[]> tombstones = new ArrayList<>();
-    for (RawRecord record : records) {
-      ByteBuffer key = record.key();
-      if (key != null && record.value() == null) {
+    for (NewJob job : jobs) {
+      ByteBuffer key = job.record().key();
+      if (key != null && job.record().value() == null && !job.isDelayed()) {
         tombstones.add(Bytes.of(key).toArray());
       }
     }
     if (tombstones.isEmpty() || topic.partitions().size() == 1) {
-      append(call, topic, DEFAULT_KEYS, records, body);
+      append(call, topic, DEFAULT_KEYS, jobs, body);
     } else {
       call.await(
           call.records().placeTombstones(topic, tombstones),
-          keys -> append(call, topic, keys, records, body));
+          keys -> append(call, topic, keys, jobs, body));
     }
   }
 
   private static void append(
-      JobCall call, Topic before, KeyPlacement keys, List<RawRecord> records, RequestBody body) {
-    // The login, the ACLs or the topic may have changed while the body arrived.
-    RecordAppender appender = begin(call, keys);
-    if (isSchedule(appender.topic()) != isSchedule(before)) {
+      JobCall call, Topic before, KeyPlacement keys, List<NewJob> jobs, RequestBody body) {
+    // The login, the ACLs, the topic or its schedule may have changed while the body arrived.
+    JobSend send = begin(call, admit(call, keys), jobs);
+    if (isSchedule(send.routing().named()) != isSchedule(before)) {
       throw JobError.unavailable("The topic has changed during the request; retry");
     }
     call.checkLease();
-    long bytes = records.stream().mapToLong(one -> BatchMarker.BYTES + one.entryBytes()).sum();
     body.replaceWithRecords(
-        Math.toIntExact(records.size() > 1 ? 2 * bytes : bytes),
-        memory -> addAll(call, appender.using(memory), records));
-    var outcomes = appender.append(Durability.FLUSHED);
+        Math.toIntExact(send.memoryBytes(jobs)), memory -> addAll(call, send.using(memory), jobs));
+    IntFunction<String> moreFields = moreFields(send.routing(), jobs);
+    var outcomes = send.append();
     body.releaseAfter(outcomes);
-    call.await(outcomes, all -> respond(call, all));
+    call.await(outcomes, all -> respond(call, all, moreFields));
   }
 
-  private static void addAll(JobCall call, RecordAppender appender, List<RawRecord> records) {
-    for (int i = 0; i < records.size(); i++) {
-      Optional<JobError> error = appender.add(records.get(i)).map(JobError::of);
+  private static void addAll(JobCall call, JobSend send, List<NewJob> jobs) {
+    for (int i = 0; i < jobs.size(); i++) {
+      Optional<JobError> error = send.add(jobs.get(i)).map(JobError::of);
       if (error.isPresent()) {
         throw call.route() == JobRoute.BATCH ? error.get().inJob(i) : error.get();
       }
     }
   }
 
-  private static void respond(JobCall call, List<AppendedRecord> outcomes) {
+  /** By index, what a job's result has beside its position. It does not keep the jobs' values. */
+  private static IntFunction<String> moreFields(JobRouting routing, List<NewJob> jobs) {
+    if (!routing.isForwarded()) {
+      return _ -> "";
+    }
+    String topic = JobPaths.quote(routing.stored().name());
+    List<String> ids =
+        jobs.stream()
+            .map(job -> UTF_8.decode(Objects.requireNonNull(job.name()).duplicate()).toString())
+            .toList();
+    return index -> ",\"topic\":" + topic + ",\"id\":" + JobPaths.quote(ids.get(index));
+  }
+
+  private static void respond(
+      JobCall call, List<AppendedRecord> outcomes, IntFunction<String> moreFields) {
     var jobs = new StringJoiner(",");
     Refusal failure = null;
-    for (AppendedRecord outcome : outcomes) {
-      if (outcome instanceof AppendedRecord.Failed(var _, Refusal why)) {
+    for (int i = 0; i < outcomes.size(); i++) {
+      if (outcomes.get(i) instanceof AppendedRecord.Failed(var _, Refusal why)) {
         failure = why;
         jobs.add("{\"error\":" + JobPaths.quote(why.message()) + "}");
-      } else if (outcome instanceof AppendedRecord.Done done) {
-        jobs.add("{\"partition\":" + done.partition() + ",\"offset\":" + done.offset() + "}");
+      } else if (outcomes.get(i) instanceof AppendedRecord.Done done) {
+        String position = "\"partition\":" + done.partition() + ",\"offset\":" + done.offset();
+        jobs.add("{" + position + moreFields.apply(i) + "}");
       }
     }
     boolean isBatch = call.route() == JobRoute.BATCH;

@@ -11,12 +11,13 @@ import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.append.Destination;
 import io.minikafka.broker.records.keys.KeyPlacement;
 import io.minikafka.broker.records.keys.TopicKeys;
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.broker.schedule.TestJobs.Job;
 import io.minikafka.broker.schedule.cron.Recurrence;
+import io.minikafka.broker.schedule.send.NewJob;
 import io.minikafka.caller.Caller;
 import io.minikafka.net.BufferLeaks;
 import io.minikafka.result.Result;
-import io.minikafka.security.acl.Access;
 import io.minikafka.suite.Poll;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -110,15 +111,14 @@ class RecurringJobsTest {
 
   @Test
   void aBadRequestStoresNothing() throws Exception {
-    assertRefused("1 to 256 bytes", RecurringJob.of(buffer(""), buffer("v"), _ -> {}, LEAP_DAY));
-    assertRefused(
-        "has 258", RecurringJob.of(buffer("é".repeat(129)), buffer("v"), _ -> {}, LEAP_DAY));
-    assertRefused("needs a value", RecurringJob.of(buffer("a"), null, _ -> {}, LEAP_DAY));
+    assertRefused("must have 1 to 256", register(job("")).get());
+    assertRefused("has 258", register(job("é".repeat(129))).get());
+    assertRefused("needs a value", register(job("a", null)).get());
     assertRefused("1 to 1000", register().get());
     assertRefused("not a schedule", register("jobs", List.of(job("a"))).get());
     assertRefused("no topic", register("typo", List.of(job("a"))).get());
     broker.createTopic("small", 1, TARGET, "jobs", "max.message.bytes", "1000");
-    var large = done(RecurringJob.of(buffer("b"), ByteBuffer.allocate(2_000), _ -> {}, LEAP_DAY));
+    var large = job("b", ByteBuffer.allocate(2_000));
     assertRefused("1000", register("small", List.of(job("a"), large)).get());
     assertEquals(List.of(), jobs.read("small"));
 
@@ -131,7 +131,7 @@ class RecurringJobsTest {
     Path old = Files.createDirectory(directory.resolve("old"));
     EmbeddedBroker.unpackFixture("v8/clean.tar.gz", old);
     broker = EmbeddedBroker.start(old, "security.enabled", "false");
-    List<RecurringJob> job = List.of(job("a"));
+    List<NewJob> job = List.of(job("a"));
 
     assertRefused("needs data format 9", register("reminders.later", job).get());
     done(broker.controls().upgrade().finalizeUpgrade(Caller.BROKER, false).get());
@@ -142,20 +142,24 @@ class RecurringJobsTest {
     Poll.await(() -> jobs.status("later").waiting().equals(new WaitingCount(count, true)));
   }
 
-  private static RecurringJob job(String id) {
-    return done(RecurringJob.of(buffer(id), buffer("v"), _ -> {}, LEAP_DAY));
+  private static NewJob job(String id) {
+    return job(id, buffer("v"));
   }
 
-  private CompletableFuture<Result<List<Position>>> register(RecurringJob... all) {
+  private static NewJob job(String id, ByteBuffer value) {
+    var record = new RawRecord(System.currentTimeMillis(), null, value, _ -> {});
+    return new NewJob(record, buffer(id), false, Optional.of(LEAP_DAY));
+  }
+
+  private CompletableFuture<Result<List<Position>>> register(NewJob... all) {
     return register("later", List.of(all));
   }
 
-  private CompletableFuture<Result<List<Position>>> register(String topic, List<RecurringJob> all) {
+  private CompletableFuture<Result<List<Position>>> register(String topic, List<NewJob> all) {
     var quota = broker.controls().security().quotas().produce();
     var keys = KeyPlacement.always(TopicKeys.DEFAULT);
     var to = new Destination(topic, OptionalInt.empty(), keys, false, quota);
-    var registration = broker.controls().schedules().registration();
-    return registration.register(Caller.BROKER, Access.UNRESTRICTED, to, all);
+    return broker.controls().schedules().sendJobs(Caller.BROKER, to, all);
   }
 
   private static void assertRefused(String reason, Result<?> result) {

@@ -167,7 +167,7 @@ public class EveryChangeAuditedIT {
     grpc("ScheduleService RunJobs", job, "schedule.run later ok jobs: 1");
     grpc("ScheduleService CancelJobs", job, "schedule.cancel later ok jobs: 1");
     grpc(
-        "ScheduleService RegisterJobs",
+        "ScheduleService SendJobs",
         "topic:'later' jobs{key:'%1$s' value:'%1$s'} recurrence{cron:'0 0 29 2 *'}"
             .formatted(CONTENT),
         "records.append later ok records: 1");

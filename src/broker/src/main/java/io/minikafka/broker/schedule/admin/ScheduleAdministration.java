@@ -17,16 +17,19 @@ import io.minikafka.broker.schedule.JobLookup;
 import io.minikafka.broker.schedule.JobSelection;
 import io.minikafka.broker.schedule.Position;
 import io.minikafka.broker.schedule.RecentWrites;
-import io.minikafka.broker.schedule.RecurringJob;
 import io.minikafka.broker.schedule.ScheduleStatus;
 import io.minikafka.broker.schedule.ScheduledJobStatus;
 import io.minikafka.broker.schedule.Schedules;
 import io.minikafka.broker.schedule.Window;
+import io.minikafka.broker.schedule.send.JobRouting;
+import io.minikafka.broker.schedule.send.JobSend;
+import io.minikafka.broker.schedule.send.NewJob;
 import io.minikafka.caller.Caller;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.acl.Access;
+import io.minikafka.topic.ScheduleLink;
 import io.minikafka.topic.TopicEntry;
 import io.minikafka.topic.TopicPrecondition;
 import io.minikafka.topic.Topics;
@@ -43,6 +46,8 @@ public final class ScheduleAdministration {
 
   private static final int MAX_SELECTED = JobCopyRules.WaitingJobs.MAX_RECORDS;
 
+  private static final int MAX_SENT = 1_000;
+
   /** A listing's window takes this part of the memory for searches. */
   private static final int WINDOW_DIVISOR = 4;
 
@@ -50,7 +55,6 @@ public final class ScheduleAdministration {
   private final Schedules schedules;
   private final RecordAccess searches;
   private final Dependencies dependencies;
-  private final JobRegistration registration;
   private final RecentWrites writes = new RecentWrites();
 
   /**
@@ -69,30 +73,41 @@ public final class ScheduleAdministration {
     this.schedules = schedules;
     this.searches = searches;
     this.dependencies = dependencies;
-    this.registration = new JobRegistration(topics, schedules, dependencies.executor);
   }
 
-  /** For applications, whose sends are not audited. */
-  public JobRegistration registration() {
-    return registration;
+  /** For applications, whose sends are not audited. See {@link JobSend#begin}. */
+  public Result<JobSend> beginSend(Caller caller, Destination to, List<NewJob> jobs) {
+    return JobSend.begin(topics, schedules, caller, to, jobs);
   }
 
-  /** Like {@link JobRegistration#register}, and audited as an operator's append. */
-  public CompletableFuture<Result<List<Position>>> registerJobs(
-      Caller caller, Access access, Destination to, List<RecurringJob> jobs) {
+  /** See {@link JobSend#appendAll}. It is audited as an operator's append. */
+  public CompletableFuture<Result<List<Position>>> sendJobs(
+      Caller caller, Destination to, List<NewJob> jobs) {
+    if (jobs.isEmpty() || jobs.size() > MAX_SENT) {
+      String message =
+          "the request has %d jobs, must have 1 to %d".formatted(jobs.size(), MAX_SENT);
+      return Result.refusedFuture(Refusal.invalid("jobs", message));
+    }
     return dependencies.audit.change(
         caller,
         AuditAction.RECORDS_APPEND,
         to.topic(),
         to.validateOnly(),
         audited ->
-            registration
-                .register(caller, access, to, jobs)
+            completedFuture(to)
+                .thenComposeAsync(
+                    _ -> beginSend(caller, to, jobs).compose(send -> send.appendAll(jobs)),
+                    dependencies.executor)
                 .whenComplete((result, _) -> {
                   if (result instanceof Result.Done<?> && !to.validateOnly()) {
                     audited.applied(event -> event.detail("records", jobs.size()));
                   }
                 }));
+  }
+
+  /** The time by which jobs are due. */
+  public long nowMs() {
+    return schedules.dueTimeMs();
   }
 
   public List<ScheduleStatus> list(Access access) {
@@ -124,7 +139,7 @@ public final class ScheduleAdministration {
 
   public CompletableFuture<Result<List<ScheduledJobStatus>>> describeJobs(
       Caller caller, String name, JobSelection selection) {
-    return withLookup(caller, name, TopicPrecondition.NONE, selection, this::describe);
+    return withLookup(caller, locate(name, TopicPrecondition.NONE), selection, this::describe);
   }
 
   /** See {@link JobCopyRules.WaitingJobs}. */
@@ -152,7 +167,11 @@ public final class ScheduleAdministration {
                     dependencies.executor));
   }
 
-  /** Cancels the selected jobs that wait, and returns the states from before. */
+  /**
+   * Cancels the selected jobs that wait, and returns the states from before.
+   *
+   * @param name a schedule, or a queue that has one
+   */
   public CompletableFuture<Result<List<ScheduledJobStatus>>> cancelJobs(
       Caller caller,
       String name,
@@ -179,8 +198,12 @@ public final class ScheduleAdministration {
       JobSelection selection,
       JobChange.Action action,
       boolean validateOnly) {
+    Result<Target> located =
+        action == JobChange.Action.CANCEL
+            ? locateThroughQueue(name, expected)
+            : locate(name, expected);
     if (validateOnly) {
-      return withLookup(caller, name, expected, selection, this::describe);
+      return withLookup(caller, located, selection, this::describe);
     }
     return dependencies.audit.change(
         caller,
@@ -190,8 +213,7 @@ public final class ScheduleAdministration {
         audited ->
             withLookup(
                 caller,
-                name,
-                expected,
+                located,
                 selection,
                 (schedule, lookup) -> {
                   var change = new JobChange(schedule, schedules, writes, lookup, action);
@@ -208,8 +230,7 @@ public final class ScheduleAdministration {
   /** Reserves the memory of a lookup, and calls {@code use} when it has read the log. */
   private CompletableFuture<Result<List<ScheduledJobStatus>>> withLookup(
       Caller caller,
-      String name,
-      TopicPrecondition expected,
+      Result<Target> located,
       JobSelection selection,
       BiFunction<Target, JobLookup, CompletableFuture<Result<List<ScheduledJobStatus>>>> use) {
     if (selection.size() < 1 || selection.size() > MAX_SELECTED) {
@@ -217,20 +238,15 @@ public final class ScheduleAdministration {
           "%d jobs are selected, must be 1 to %d".formatted(selection.size(), MAX_SELECTED);
       return completedFuture(Result.refused(Refusal.invalid("selection", message)));
     }
-    return locate(name, expected)
-        .compose(schedule -> {
-          var lookup =
-              new JobLookup(
-                  schedule,
-                  writes,
-                  selection,
-                  dependencies.executor,
-                  dependencies.timers::nanoTime);
-          return searches.withMemory(
-              caller,
-              (long) selection.size() * JobLookup.JOB_BYTES,
-              () -> then(lookup.start(), _ -> use.apply(schedule, lookup)));
-        });
+    return located.compose(schedule -> {
+      var lookup =
+          new JobLookup(
+              schedule, writes, selection, dependencies.executor, dependencies.timers::nanoTime);
+      return searches.withMemory(
+          caller,
+          (long) selection.size() * JobLookup.JOB_BYTES,
+          () -> then(lookup.start(), _ -> use.apply(schedule, lookup)));
+    });
   }
 
   /** After a pause, the result waits for the copies that are in flight. */
@@ -286,14 +302,32 @@ public final class ScheduleAdministration {
         });
   }
 
+  /** Like {@link #locate}, but it follows a queue's link to its schedule. */
+  private Result<Target> locateThroughQueue(String name, TopicPrecondition expected) {
+    return new Locator(topics)
+        .locate(name, expected, 0)
+        .flatMap(found -> JobRouting.of(topics, found.topic(), true))
+        .flatMap(routing -> Locator.in(routing.stored(), 0))
+        .flatMap(ScheduleAdministration::requireSchedule);
+  }
+
   private Result<Target> locate(String name, TopicPrecondition expected) {
     return new Locator(topics)
         .locate(name, expected, 0)
-        .flatMap(found ->
-            found.topic().entry().own().isSchedule()
-                ? Result.done(found)
-                : Result.refused(
-                    BrokerError.NOT_POSSIBLE,
-                    "topic '%s' is not a schedule; see 'minikafka schedule list'".formatted(name)));
+        .flatMap(ScheduleAdministration::requireSchedule);
+  }
+
+  private static Result<Target> requireSchedule(Target found) {
+    TopicEntry entry = found.topic().entry();
+    if (entry.own().isSchedule()) {
+      return Result.done(found);
+    }
+    String advice =
+        ScheduleLink.of(entry)
+            .map(link -> "name '%s', which holds its delayed jobs".formatted(link.schedule()))
+            .orElse("see 'minikafka schedule list'");
+    return Result.refused(
+        BrokerError.NOT_POSSIBLE,
+        "topic '%s' is not a schedule; %s".formatted(entry.name(), advice));
   }
 }

@@ -65,6 +65,11 @@ public final class Recurrence {
         : Optional.empty();
   }
 
+  /** Whether the job has the cron header, valid or not. */
+  public static boolean isIn(RawRecord job) {
+    return read(job) != null;
+  }
+
   /** Why a job that has the cron header would run only once. */
   public static Optional<Refusal> check(RawRecord job) {
     return read(job) instanceof Result.Refused<Recurrence>(Refusal why)

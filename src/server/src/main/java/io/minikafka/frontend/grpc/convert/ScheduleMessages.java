@@ -8,18 +8,17 @@ import io.minikafka.admin.v1.JobVersion;
 import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.admin.v1.ScheduleServiceListJobsRequest;
 import io.minikafka.admin.v1.ScheduleServiceListJobsResponse;
-import io.minikafka.admin.v1.ScheduleServiceRegisterJobsRequest;
+import io.minikafka.admin.v1.ScheduleServiceSendJobsRequest;
 import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.broker.schedule.JobSelection;
 import io.minikafka.broker.schedule.Position;
-import io.minikafka.broker.schedule.RecurringJob;
 import io.minikafka.broker.schedule.ScheduledJobStatus;
 import io.minikafka.broker.schedule.admin.ScheduledJobPage;
 import io.minikafka.broker.schedule.admin.ScheduledJobQuery;
 import io.minikafka.broker.schedule.cron.Recurrence;
+import io.minikafka.broker.schedule.send.NewJob;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -61,31 +60,32 @@ public final class ScheduleMessages {
     return JobVersion.newBuilder().setOffset(job.offset()).setDueTimeMs(job.dueMs()).build();
   }
 
-  public static Result<List<RecurringJob>> recurringJobs(
-      ScheduleServiceRegisterJobsRequest request) {
+  /**
+   * @param nowMs the due time of a job without a timestamp
+   */
+  public static Result<List<NewJob>> newJobs(ScheduleServiceSendJobsRequest request, long nowMs) {
+    if (request.getJobsList().stream().anyMatch(job -> !Timestamps.isValid(job.getTimestamp()))) {
+      return Result.refused(Refusal.invalid("jobs.timestamp", "a timestamp is out of range"));
+    }
     io.minikafka.admin.v1.Recurrence wanted = request.getRecurrence();
-    return Recurrence.parse(
-            wanted.getCron(), wanted.hasZone() ? Optional.of(wanted.getZone()) : Optional.empty())
-        .flatMap(recurrence -> {
-          List<RecurringJob> jobs = new ArrayList<>();
-          for (AppendRecord message : request.getJobsList()) {
-            switch (recurringJob(message, recurrence)) {
-              case Result.Done<RecurringJob>(RecurringJob job) -> jobs.add(job);
-              case Result.Refused<RecurringJob>(Refusal why) -> {
-                return Result.refused(why);
-              }
-            }
-          }
-          return Result.done(jobs);
-        });
+    Optional<String> zone = wanted.hasZone() ? Optional.of(wanted.getZone()) : Optional.empty();
+    Result<Optional<Recurrence>> parsed =
+        request.hasRecurrence()
+            ? Recurrence.parse(wanted.getCron(), zone).map(Optional::of)
+            : Result.done(Optional.empty());
+    return parsed.map(recurrence ->
+        request.getJobsList().stream().map(job -> newJob(job, recurrence, nowMs)).toList());
   }
 
-  private static Result<RecurringJob> recurringJob(AppendRecord job, Recurrence recurrence) {
-    return RecurringJob.of(
-        job.getKey().asReadOnlyByteBuffer(),
-        job.hasValue() ? job.getValue().asReadOnlyByteBuffer() : null,
-        RawRecord.Headers.of(job.getHeadersList().stream().map(LogMessages::header).toList()),
-        recurrence);
+  private static NewJob newJob(AppendRecord job, Optional<Recurrence> recurrence, long nowMs) {
+    boolean runsOnce = recurrence.isEmpty();
+    var record =
+        new RawRecord(
+            runsOnce && job.hasTimestamp() ? Timestamps.toMillis(job.getTimestamp()) : nowMs,
+            null,
+            job.hasValue() ? job.getValue().asReadOnlyByteBuffer() : null,
+            RawRecord.Headers.of(job.getHeadersList().stream().map(LogMessages::header).toList()));
+    return new NewJob(record, job.getKey().asReadOnlyByteBuffer(), runsOnce, recurrence);
   }
 
   private static io.minikafka.admin.v1.Recurrence recurrence(Recurrence recurrence) {
