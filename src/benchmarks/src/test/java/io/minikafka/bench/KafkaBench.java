@@ -24,6 +24,7 @@ import picocli.CommandLine.Command;
       CompareJobs.class,
       HttpJobs.class,
       BusyQueues.class,
+      SteadyQueue.class,
       QueueListings.class,
       CommandCosts.class
     })

@@ -53,12 +53,17 @@ final class RetentionRules {
     }
     boolean byTime = lowered.contains(SettingKey.RETENTION_MS.key());
     boolean bySize = lowered.contains(SettingKey.RETENTION_BYTES.key());
+    boolean ofFinished = lowered.contains(SettingKey.RETENTION_FINISHED_MS.key());
     for (Partition partition : partitions) {
+      ofFinished = ofFinished || expiresSoon(partition, after.finishedMs(), nowMs);
       byTime = byTime || expiresSoon(partition, after.ms(), nowMs);
       bySize = bySize || exceeds(partition, applied);
     }
     if (byTime) {
       overrides.put(SettingKey.RETENTION_MS, "-1");
+    }
+    if (ofFinished) {
+      overrides.put(SettingKey.RETENTION_FINISHED_MS, "-1");
     }
     if (bySize) {
       overrides.put(SettingKey.RETENTION_BYTES, "-1");

@@ -6,6 +6,8 @@ import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupEvent.LogEnds;
 import io.minikafka.group.GroupEvent.LogStarts;
 import io.minikafka.group.Groups;
+import io.minikafka.group.NeededOffsets.Need;
+import io.minikafka.group.NeededOffsets.Reason;
 import io.minikafka.group.result.GroupDescription;
 import io.minikafka.group.result.GroupNews;
 import io.minikafka.group.result.GroupResult;
@@ -21,7 +23,9 @@ import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -73,6 +77,9 @@ public final class Coordinator {
   private final CompletableFuture<Void> started = new CompletableFuture<>();
 
   private volatile Consumer<GroupNews> listener = _ -> {};
+
+  /** See {@link #beginDeletion}. */
+  private volatile Map<PartitionId, Long> comingStarts = Map.of();
 
   /** The coordinator refused a query of the groups. */
   public static final class RefusedException extends RuntimeException {
@@ -309,6 +316,43 @@ public final class Coordinator {
         });
   }
 
+  /**
+   * Finds through {@link #query} what {@code retention.finished.ms} must keep.
+   *
+   * @param finishedMs every partition of some topics, with that config
+   */
+  public CompletableFuture<List<Need>> neededOffsets(Map<PartitionId, Long> finishedMs) {
+    return query(groups -> needs(groups, finishedMs));
+  }
+
+  /**
+   * Like {@link #neededOffsets}, and treats the logs as if they began at {@code starts} until
+   * {@link #endDeletion}. No reset can then return to a job that is being deleted. One at a time.
+   */
+  public CompletableFuture<List<Need>> beginDeletion(
+      Map<PartitionId, Long> finishedMs, Map<PartitionId, Long> starts) {
+    return query(groups -> {
+      List<Need> needs = needs(groups, finishedMs);
+      Map<PartitionId, Long> unneeded = new HashMap<>(starts);
+      needs.forEach(need ->
+          unneeded.computeIfPresent(
+              need.partition(), (_, start) -> Math.min(start, need.offset())));
+      comingStarts = unneeded;
+      return needs;
+    });
+  }
+
+  public void endDeletion() {
+    comingStarts = Map.of();
+  }
+
+  private List<Need> needs(Groups groups, Map<PartitionId, Long> finishedMs) {
+    return status() instanceof Status.Serving(var loaded) && !loaded.missing().isEmpty()
+        ? finishedMs.keySet().stream().map(id -> Need.ofAll(id, Reason.CORRUPT_OFFSETS)).toList()
+        : groups.neededOffsets(
+            finishedMs, dependencies::logStart, dependencies.expiryClock().millis());
+  }
+
   public CompletableFuture<Double> usage() {
     return query(groups -> groups.usage(dependencies.expiryClock().millis()));
   }
@@ -331,7 +375,12 @@ public final class Coordinator {
 
   /** Returns a live view of the log start offsets. */
   public LogStarts logStarts() {
-    return dependencies::logStart;
+    return id -> {
+      // Read in this order, because a deletion ends after it has moved the log start.
+      long coming = comingStarts.getOrDefault(id, 0L);
+      OptionalLong start = dependencies.logStart(id);
+      return start.isPresent() && coming > start.getAsLong() ? OptionalLong.of(coming) : start;
+    };
   }
 
   public CompletableFuture<GroupsPart> describe(GroupChoice choice) {

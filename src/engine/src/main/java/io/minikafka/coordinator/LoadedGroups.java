@@ -67,6 +67,9 @@ record LoadedGroups(Groups groups, List<Step> steps, Status.Loaded loaded, long 
     Groups groups = result.groups();
     groups.useFormat(dependencies.topics().formatVersion());
     groups.useLogs(dependencies::logStart, dependencies::highWatermark);
+    groups.useFinishedRetention(id ->
+        dependencies.topics().partition(id).stream()
+            .anyMatch(log -> log.settings().store().cleanup().deletesFinished()));
     List<Step> steps = new ArrayList<>();
     steps.add(tombstones(result.leftOut()));
     steps.add(groups.opened(dependencies.topics().view(), run, nowMs, wallMs));

@@ -10,6 +10,7 @@ import io.minikafka.limit.NameFamily;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -18,7 +19,9 @@ import java.util.stream.Stream;
  * <p>A share group is the only record of which jobs have not succeeded. One with a pause or with
  * failed jobs waits for an operator, and is never evicted. One with unfinished jobs may only lack
  * its workers, but a leaked share group soon has unfinished jobs too. It is therefore evicted last,
- * and only if its {@link NameFamily} has most of the groups, as the family of a leak does.
+ * and only if its {@link NameFamily} has most of the groups, as the family of a leak does. In a
+ * topic with {@code retention.finished.ms}, no queue is evicted, because its jobs would then be
+ * deleted.
  */
 final class EvictionPolicy {
   /** The groups are evicted in this order. */
@@ -35,6 +38,7 @@ final class EvictionPolicy {
 
   private LogStarts starts = _ -> OptionalLong.empty();
   private LogEnds ends = _ -> OptionalLong.empty();
+  private Predicate<PartitionId> deletesFinished = _ -> false;
 
   EvictionPolicy(GroupTable table) {
     this.table = table;
@@ -46,11 +50,19 @@ final class EvictionPolicy {
     this.ends = ends;
   }
 
+  void useFinishedRetention(Predicate<PartitionId> deletesFinished) {
+    this.deletesFinished = deletesFinished;
+  }
+
   void groupsChanged() {
     commonestFamily.changed();
   }
 
   boolean protects(Group group) {
+    if ((group.isShareGroup() || NeededOffsets.hasNoWorkerYet(group))
+        && group.offsets.commits.keySet().stream().anyMatch(deletesFinished)) {
+      return true;
+    }
     return group.isShareGroup()
         && (table.config(group.name).isPaused()
             || hasFailedJobs(group)

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -61,6 +62,11 @@ public final class Groups {
   /** Lets eviction see which queues have unfinished jobs. Until then, any queue may have some. */
   public void useLogs(GroupEvent.LogStarts starts, GroupEvent.LogEnds ends) {
     table.eviction.useLogs(starts, ends);
+  }
+
+  /** Names the partitions with {@code retention.finished.ms}, whose queues are never evicted. */
+  public void useFinishedRetention(Predicate<PartitionId> deletesFinished) {
+    table.eviction.useFinishedRetention(deletesFinished);
   }
 
   /** Takes one record of the offsets log; the very same change that {@link #on} makes for it. */
@@ -195,6 +201,12 @@ public final class Groups {
     return table.groups.values().stream()
         .flatMap(group -> group.describeMembers(nowMs).stream())
         .anyMatch(member -> member.topics().contains(topic));
+  }
+
+  /** See {@link NeededOffsets#NeededOffsets}. */
+  public List<NeededOffsets.Need> neededOffsets(
+      Map<PartitionId, Long> finishedMs, GroupEvent.LogStarts starts, long expiryMs) {
+    return new NeededOffsets(table, finishedMs, starts, expiryMs).find();
   }
 
   /** Whether any group has a committed offset in the partition. */

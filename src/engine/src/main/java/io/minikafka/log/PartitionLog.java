@@ -56,6 +56,7 @@ import io.minikafka.record.CheckedBatch;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -344,6 +345,46 @@ public final class PartitionLog implements PartitionStore, LogMaintenance, Retai
   @Override
   public DeletionOutlook deletionOutlook(long offset) throws IOException {
     return trimmer.outlook(offset);
+  }
+
+  @Override
+  public int epoch() {
+    return log.state().epoch().number();
+  }
+
+  @Override
+  public OptionalLong findFinished(long needed) {
+    OptionalLong start = OptionalLong.empty();
+    try {
+      // This comes first, because a roll can fail on the full disk that the deletion would free.
+      start = trimmer.findFinished(needed);
+      if (trimmer.needsRollForFinished(needed)) {
+        roll();
+      }
+    } catch (IOException e) {
+      log.reportUpkeepFailure("retention", e);
+    }
+    return start;
+  }
+
+  @Override
+  public boolean announceFinished(long needed, int epoch) {
+    try {
+      return trimmer.announceFinished(needed, epoch);
+    } catch (IOException e) {
+      log.reportUpkeepFailure("retention", e);
+      return false;
+    }
+  }
+
+  @Override
+  public void deleteAnnounced() {
+    try {
+      trimmer.complete();
+    } catch (IOException e) {
+      // The next retention check completes it.
+      log.reportUpkeepFailure("retention", e);
+    }
   }
 
   @Override

@@ -7,26 +7,32 @@ import java.util.List;
  * The retention that a topic's configs guarantee. This type alone decides whether a config change
  * can delete records.
  *
- * <p>{@code ms} and {@code bytes} are {@code Long.MAX_VALUE} if unlimited. {@code
- * deleteRetentionMs} and {@code minCompactionLagMs} are 0 if they are unknown or the topic is not
- * compacted.
+ * <p>{@code ms}, {@code bytes} and {@code finishedMs} are {@code Long.MAX_VALUE} if unlimited.
+ * {@code deleteRetentionMs} and {@code minCompactionLagMs} are 0 if they are unknown or the topic
+ * is not compacted.
  */
 public record Retention(
-    long ms, long bytes, boolean compacts, long deleteRetentionMs, long minCompactionLagMs) {
+    long ms,
+    long bytes,
+    boolean compacts,
+    long deleteRetentionMs,
+    long minCompactionLagMs,
+    long finishedMs) {
   public static final Retention UNLIMITED = new Retention(Long.MAX_VALUE, Long.MAX_VALUE, false);
 
   public Retention(long ms, long bytes, boolean compacts) {
-    this(ms, bytes, compacts, 0, 0);
+    this(ms, bytes, compacts, 0, 0, Long.MAX_VALUE);
   }
 
   public static Retention of(StoreSettings settings) {
     Cleanup cleanup = settings.cleanup();
     return of(
-        cleanup.policy(),
-        settings.retentionMs(),
-        settings.retentionBytes(),
-        cleanup.deleteRetentionMs(),
-        cleanup.minLagMs());
+            cleanup.policy(),
+            settings.retentionMs(),
+            settings.retentionBytes(),
+            cleanup.deleteRetentionMs(),
+            cleanup.minLagMs())
+        .withFinishedMs(cleanup.deletesFinished() ? cleanup.finishedMs() : -1);
   }
 
   /** Takes the configs' values, and ignores those that the policy does not use. */
@@ -37,7 +43,19 @@ public record Retention(
         policy.deletes() && bytes >= 0 ? bytes : Long.MAX_VALUE,
         policy.compacts(),
         policy.compacts() ? deleteRetentionMs : 0,
-        policy.compacts() ? minCompactionLagMs : 0);
+        policy.compacts() ? minCompactionLagMs : 0,
+        Long.MAX_VALUE);
+  }
+
+  /** Takes the value of {@code retention.finished.ms}. */
+  public Retention withFinishedMs(long limitMs) {
+    return new Retention(
+        ms,
+        bytes,
+        compacts,
+        deleteRetentionMs,
+        minCompactionLagMs,
+        limitMs < 0 ? Long.MAX_VALUE : limitMs);
   }
 
   /**
@@ -77,6 +95,9 @@ public record Retention(
     }
     if (bytes < before.bytes) {
       keys.add("retention.bytes");
+    }
+    if (finishedMs < before.finishedMs) {
+      keys.add("retention.finished.ms");
     }
     if (ms < before.ms) {
       keys.add("retention.ms");

@@ -155,6 +155,9 @@ public record StoreSettings(
 
   /** Whether compaction is enabled or a retention limit is set. */
   public boolean removesRecords() {
-    return cleanup.compacts() || retentionBytes >= 0 || retentionMs >= 0;
+    return cleanup.compacts()
+        || cleanup.deletesFinished()
+        || retentionBytes >= 0
+        || retentionMs >= 0;
   }
 }

@@ -1,11 +1,15 @@
 package io.minikafka.topic;
 
+import io.minikafka.PartitionId;
+import io.minikafka.partition.Cleanup;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionSettings;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /**
  * An immutable snapshot of a topic. A change creates a new snapshot that shares the partitions. If
@@ -69,5 +73,15 @@ public record Topic(TopicEntry entry, PartitionSettings settings, List<Partition
   public String unknownPartitionMessage(long number) {
     return "topic '%s' has no partition %d; valid partitions are 0 to %d"
         .formatted(name(), number, partitions.size() - 1);
+  }
+
+  /** Each partition with the topic's {@code retention.finished.ms}; empty if that is off. */
+  public Map<PartitionId, Long> finishedMs() {
+    Cleanup cleanup = settings().store().cleanup();
+    return cleanup.deletesFinished() ? eachPartitionWith(cleanup.finishedMs()) : Map.of();
+  }
+
+  public Map<PartitionId, Long> eachPartitionWith(long value) {
+    return partitions().stream().collect(Collectors.toMap(Partition::id, _ -> value));
   }
 }

@@ -6,6 +6,7 @@ import io.minikafka.directory.FormatVersion;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.kafkabatch.SchemaPolicy;
+import io.minikafka.partition.Cleanup;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.PartitionStores;
@@ -15,6 +16,7 @@ import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -24,6 +26,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Creates, alters, deletes and restores topics. A change first runs the steps that can fail without
@@ -106,6 +109,7 @@ final class TopicChanges {
     error = error.or(() -> bucketError(TopicSettings.NONE, draft.own()));
     error = error.or(() -> registryError(TopicSettings.NONE, draft));
     error = error.or(() -> formatError(draft.own()));
+    error = error.or(() -> finishedError(TopicSettings.NONE, draft));
     error = error.or(() -> scheduleError(draft));
     error = error.or(() -> limitError(draft, 1, draft.partitions()));
     if (error.isPresent() || validateOnly) {
@@ -154,6 +158,7 @@ final class TopicChanges {
         bucketError(entry.own(), own)
             .or(() -> registryError(entry.own(), changed))
             .or(() -> formatError(own))
+            .or(() -> finishedError(entry.own(), changed))
             .or(() ->
                 own.isSchedule() && !entry.own().isSchedule()
                     ? ScheduleRules.conversionError(before, batch.pendingTopics(), mayConvert)
@@ -191,6 +196,17 @@ final class TopicChanges {
     Optional<TopicSettings> before =
         published.now().topic(entry.name()).map(old -> old.entry().own());
     return ScheduleRules.check(entry, before, batch::pendingTopics, published.maxSchedules());
+  }
+
+  /** The broker's default may compact the topic, which {@link TopicSettings#with} cannot see. */
+  private Optional<Refusal> finishedError(TopicSettings before, TopicEntry after) {
+    Cleanup cleanup = published.settings(after).store().cleanup();
+    boolean isChanged =
+        Stream.of(SettingKey.RETENTION_FINISHED_MS, SettingKey.CLEANUP_POLICY)
+            .anyMatch(key -> !Objects.equals(before.own().get(key), after.own().own().get(key)));
+    return isChanged && cleanup.compacts() && cleanup.finishedMs() >= 0
+        ? Optional.of(Refusal.invalid(List.of(TopicSettings.FINISHED_WITH_COMPACTION)))
+        : Optional.empty();
   }
 
   private Optional<Refusal> formatError(TopicSettings settings) {

@@ -31,6 +31,15 @@ class QueueEvictionTest {
   }
 
   @Test
+  void noQueueIsEvictedFromATopicThatDeletesFinishedJobs() {
+    driver.groups.useFinishedRetention(_ -> true);
+    List.of("leak-0", "leak-1", "leak-2", "leak-3")
+        .forEach(name -> declare(name, new OffsetReset.Latest()));
+    driver.nowMs += StartDriver.RETENTION_MS;
+    assertInstanceOf(GroupResult.Refused.class, driver.declare("leak-4", new OffsetReset.Latest()));
+  }
+
+  @Test
   void queueWithAFailedJobStaysEvenInTheLeakingFamily() {
     declare("leak-0", new OffsetReset.Earliest());
     driver.work("leak-0", true, 0, 10, _ -> true);

@@ -8,6 +8,7 @@ import io.minikafka.partition.admin.LogStats;
 import io.minikafka.partition.admin.SegmentDescription;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Reports the disk usage and corruption that a test sets. It has no segments. */
 public final class FakeMaintenance implements LogMaintenance {
@@ -43,4 +44,22 @@ public final class FakeMaintenance implements LogMaintenance {
   public LogCheck scrub(long from) {
     return LogCheck.NOTHING;
   }
+
+  @Override
+  public int epoch() {
+    return 0;
+  }
+
+  @Override
+  public OptionalLong findFinished(long needed) {
+    return OptionalLong.empty();
+  }
+
+  @Override
+  public boolean announceFinished(long needed, int epoch) {
+    return false;
+  }
+
+  @Override
+  public void deleteAnnounced() {}
 }

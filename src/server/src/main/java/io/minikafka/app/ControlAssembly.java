@@ -17,6 +17,7 @@ import io.minikafka.broker.UpgradeAdministration;
 import io.minikafka.broker.api.StopSignal;
 import io.minikafka.broker.deadletter.DeadLetterQueues;
 import io.minikafka.broker.deadletter.DeadLetterTopics;
+import io.minikafka.broker.deadletter.FinishedJobRetention;
 import io.minikafka.broker.groups.GroupInspection;
 import io.minikafka.broker.groups.TransactionAdministration;
 import io.minikafka.broker.logs.CopyScrubber;
@@ -46,6 +47,7 @@ import io.minikafka.monitoring.TransactionGauges;
 import io.minikafka.net.DataServer;
 import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.security.Security;
+import io.minikafka.security.acl.Access;
 import io.minikafka.time.PeriodicTask;
 import io.minikafka.topic.Topics;
 import io.minikafka.undo.BucketTopicHistory;
@@ -296,6 +298,9 @@ final class ControlAssembly {
     new DeadLetterMeters(queues::written, queues::blocked, queues::dropped)
         .register(dependencies.registry());
     queues.start(threads.timers(), stopping);
+    new FinishedJobRetention(queues, topics, coordinator, threads.search())
+        .start(threads.timers(), settings.storage().retentionCheckIntervalMs(), stopping);
+    administration.previews().useJobs(administration.jobWarnings(Access.UNRESTRICTED));
     return queues;
   }
 

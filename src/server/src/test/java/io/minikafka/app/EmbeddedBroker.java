@@ -24,6 +24,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +33,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.logging.Level;
@@ -184,6 +188,41 @@ public final class EmbeddedBroker implements AutoCloseable {
     bench.timers = real -> timers.updateAndGet(_ -> new SkippingTimers(real));
     restart();
     return () -> timers.get().skip(1_000_000_000);
+  }
+
+  /**
+   * Returns an action that lets time pass on both clocks, also after later restarts. Unlike {@link
+   * #moveClock}, it begins no retention hold.
+   */
+  public Consumer<Duration> restartWithSkippingTime() {
+    var timers = new AtomicReference<SkippingTimers>();
+    bench.timers =
+        real -> {
+          var next = new SkippingTimers(real);
+          next.skip(timers.get() == null ? 0 : timers.get().skippedNanos());
+          timers.set(next);
+          return next;
+        };
+    bench.clock =
+        () -> Instant.now().plusNanos(timers.get() == null ? 0 : timers.get().skippedNanos());
+    restart();
+    return time -> timers.get().skip(time.toNanos());
+  }
+
+  /** Lets only this many more writes reach the disk while the action runs, and then restarts. */
+  public void crashAfterWrites(int writes, Runnable action) {
+    var left = new AtomicInteger(writes);
+    bench.disk.beforeWrite =
+        _ -> {
+          if (left.getAndDecrement() <= 0) {
+            throw new IOException("the broker has crashed");
+          }
+        };
+    action.run();
+    left.set(0);
+    stop();
+    bench.disk.beforeWrite = _ -> {};
+    restart();
   }
 
   /** From now on, opening this file fails with an I/O error. */

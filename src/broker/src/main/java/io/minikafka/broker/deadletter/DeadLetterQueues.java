@@ -32,6 +32,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** What operators can ask about the failed records of share groups. Any thread; never blocks. */
@@ -126,6 +127,11 @@ public final class DeadLetterQueues {
     });
     polling.start();
     upkeep.start();
+  }
+
+  /** Runs a task while no redrive runs and no letter is written. */
+  <T> CompletableFuture<Result<T>> betweenRedrives(Supplier<CompletableFuture<Result<T>>> task) {
+    return writer.exclusively(task);
   }
 
   public long written() {

@@ -4,8 +4,10 @@ import static io.minikafka.security.acl.Operation.DESCRIBE_CONFIGS;
 import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.Counted;
+import io.minikafka.PartitionId;
 import io.minikafka.broker.HealthSources;
 import io.minikafka.broker.topics.JobWarnings;
+import io.minikafka.group.NeededOffsets.Need;
 import io.minikafka.membership.Capacity;
 import io.minikafka.membership.ClusterStatus;
 import io.minikafka.partition.AppendTimeLookup;
@@ -22,7 +24,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -41,7 +46,11 @@ record DiskForecast(HealthSources sources, boolean hasBucket, Access access, Job
   /** {@code local} is what may stay on the disk, per partition. */
   private record Usage(Topic topic, long localBytes, Retention local) {
     boolean isUnlimited() {
-      return local.equals(Retention.UNLIMITED);
+      return local.asIndexed().equals(Retention.UNLIMITED);
+    }
+
+    boolean keepsAll() {
+      return isUnlimited() && topic.finishedMs().isEmpty();
     }
   }
 
@@ -55,7 +64,22 @@ record DiskForecast(HealthSources sources, boolean hasBucket, Access access, Job
     }
   }
 
+  /** Also reports what {@link FinishedJobChecks} finds, which decides how a queue grows. */
   List<Finding> check(ClusterStatus status) throws IOException {
+    List<Topic> queues =
+        sources.topics().stream().filter(topic -> !topic.finishedMs().isEmpty()).toList();
+    Map<PartitionId, Long> finishedMs = new HashMap<>();
+    queues.forEach(topic -> finishedMs.putAll(topic.finishedMs()));
+    Optional<List<Need>> needs = jobs.neededOffsets(finishedMs).join();
+    List<Finding> found = new ArrayList<>(forecast(status));
+    found.addAll(
+        needs.isPresent()
+            ? new FinishedJobChecks(access, sources.now().toEpochMilli()).check(queues, needs.get())
+            : List.of(Check.RETENTION.unchecked("the group coordinator does not respond")));
+    return found;
+  }
+
+  private List<Finding> forecast(ClusterStatus status) throws IOException {
     if (status.bucket().isPresent()) {
       return List.of();
     }
@@ -108,7 +132,7 @@ record DiskForecast(HealthSources sources, boolean hasBucket, Access access, Job
                     when,
                     name,
                     Amounts.size((long) (most.bytesPerMs * DAY_MS)),
-                    most.usage.isUnlimited() ? " and keeps its records forever" : ""),
+                    most.usage.keepsAll() ? " and keeps its records forever" : ""),
             fix(most.usage.topic))
         .about(name);
   }
@@ -135,6 +159,9 @@ record DiskForecast(HealthSources sources, boolean hasBucket, Access access, Job
     if (bytes == 0 || kept.compacts() || (hasBucket && store.tiering().equals(Tiering.ON))) {
       return Stream.empty();
     }
+    if (deletesFinishedInTime(topic, kept.finishedMs())) {
+      kept = new Retention(Math.min(kept.ms(), kept.finishedMs()), kept.bytes(), false);
+    }
     if (isTiered(topic)) {
       kept =
           new Retention(
@@ -143,6 +170,23 @@ record DiskForecast(HealthSources sources, boolean hasBucket, Access access, Job
               false);
     }
     return Stream.of(new Usage(topic, bytes, kept));
+  }
+
+  /** A queue with much older records is held up, and grows as if it had no such limit. */
+  private boolean deletesFinishedInTime(Topic topic, long finishedMs) {
+    return finishedMs < Long.MAX_VALUE
+        && topic.partitions().stream().allMatch(one -> (ageMs(one) - HOUR_MS) / 2 < finishedMs);
+  }
+
+  private long ageMs(Partition partition) {
+    try {
+      return NonBlockingReader.cachedOnly(() -> partition.appendTime(partition.snapshot().start()))
+              instanceof AppendTimeLookup.Found oldest
+          ? sources.now().toEpochMilli() - oldest.appendTime()
+          : 0;
+    } catch (IOException _) {
+      return Long.MAX_VALUE;
+    }
   }
 
   private static long lower(long limit, long localLimit) {

@@ -2,6 +2,8 @@ package io.minikafka.broker.topics;
 
 import io.minikafka.PartitionId;
 import io.minikafka.broker.data.Locator;
+import io.minikafka.group.NeededOffsets;
+import io.minikafka.group.NeededOffsets.Need;
 import io.minikafka.group.share.OffsetRange;
 import io.minikafka.partition.AppendTimeLookup;
 import io.minikafka.partition.NonBlockingReader;
@@ -12,6 +14,7 @@ import io.minikafka.partition.StoreSettings;
 import io.minikafka.partition.admin.LogStats;
 import io.minikafka.partition.admin.SegmentDescription;
 import io.minikafka.result.Result;
+import io.minikafka.security.acl.Access;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
 import io.minikafka.topic.Topics;
@@ -28,6 +31,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the records that a validated change would delete. Any thread; the worker reads the logs,
@@ -40,6 +44,7 @@ public final class DeletionPreviews {
   private final Executor worker;
   private final InstantSource wallClock;
   private volatile UnaryOperator<StoreSettings> heldDefaults = UnaryOperator.identity();
+  private volatile JobWarnings jobs;
 
   /**
    * @param records empty if unknown; an upper bound unless {@code exact}
@@ -61,6 +66,10 @@ public final class DeletionPreviews {
   private record Cutoff(long offset, boolean exact) {
     static final Cutoff NONE = new Cutoff(0, true);
     static final Cutoff ANY = new Cutoff(Long.MAX_VALUE, false);
+
+    Cutoff max(Cutoff other) {
+      return other.offset > offset ? other : this;
+    }
   }
 
   private interface Cutoffs {
@@ -71,6 +80,12 @@ public final class DeletionPreviews {
     this.topics = topics;
     this.worker = worker;
     this.wallClock = wallClock;
+    this.jobs = new JobWarnings(topics, Optional.empty(), Access.UNRESTRICTED);
+  }
+
+  /** Without this call, the preview of {@code retention.finished.ms} counts unfinished jobs too. */
+  public void useJobs(JobWarnings source) {
+    jobs = source;
   }
 
   /** The function turns the startup defaults into those that a retention hold keeps. */
@@ -95,6 +110,19 @@ public final class DeletionPreviews {
   }
 
   public CompletableFuture<Result<Preview>> ofConfigs(TopicEntry changed) {
+    long finishedMs = Retention.of(topics.settings(changed).store()).finishedMs();
+    return jobs.neededOffsets(
+            topics
+                .topic(changed.name())
+                .filter(_ -> finishedMs < Long.MAX_VALUE)
+                .map(topic -> topic.eachPartitionWith(finishedMs))
+                .orElse(Map.of()))
+        .thenCompose(needs -> ofConfigs(changed, NeededOffsets.lowest(needs.orElse(List.of()))));
+  }
+
+  /** A partition without a need may lose any record that is old enough. */
+  private CompletableFuture<Result<Preview>> ofConfigs(
+      TopicEntry changed, Map<PartitionId, Need> needs) {
     return onWorker(
         changed.name(),
         topic -> {
@@ -115,7 +143,13 @@ public final class DeletionPreviews {
           }
           // Only a pass over all keys could tell which records compaction removes.
           boolean compacts = lowered.stream().anyMatch(key -> !key.startsWith("retention."));
-          return count(topic, lowered, one -> compacts ? Cutoff.ANY : beyondLimits(one, after));
+          return count(
+              topic,
+              lowered,
+              one ->
+                  compacts
+                      ? Cutoff.ANY
+                      : beyondLimits(one, after).max(finished(one, after, needs.get(one.id()))));
         });
   }
 
@@ -198,6 +232,14 @@ public final class DeletionPreviews {
     Cutoff byAge = beyondAge(partition, limits, nowMs);
     long bySize = beyondSize(partition, limits);
     return bySize > byAge.offset ? new Cutoff(bySize, false) : byAge;
+  }
+
+  /** An upper bound, because a segment stays as long as one of its records does. */
+  private Cutoff finished(Partition partition, Retention limits, @Nullable Need need)
+      throws IOException {
+    var byAge = new Retention(limits.finishedMs(), Long.MAX_VALUE, false);
+    long old = beyondAge(partition, byAge, wallClock.millis()).offset;
+    return new Cutoff(need == null ? old : Math.min(old, need.offset()), false);
   }
 
   private static Cutoff beyondAge(Partition partition, Retention limits, long nowMs)

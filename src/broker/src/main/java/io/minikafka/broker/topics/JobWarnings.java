@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
 import io.minikafka.coordinator.Coordinator;
+import io.minikafka.group.NeededOffsets.Need;
 import io.minikafka.group.share.JobLoss;
 import io.minikafka.group.share.OffsetRange;
 import io.minikafka.partition.Partition;
@@ -21,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -76,18 +78,36 @@ public final class JobWarnings {
     if (source.isEmpty() || deleted.values().stream().allMatch(at -> at.end() <= at.first())) {
       return completedFuture(List.of());
     }
-    CompletableFuture<List<String>> jobs =
-        source
-            .get()
-            .coordinator
-            .queryQueues(queues -> JobLoss.find(queues, deleted))
-            .thenApply(losses ->
-                Stream.of(JobLoss.Kind.values())
-                    .flatMap(kind -> jobs(kind, losses).stream())
-                    .toList())
-            .exceptionally(_ -> UNKNOWN);
-    Timers.Timer limit = source.get().timers.after(TIMEOUT.toNanos(), () -> jobs.complete(UNKNOWN));
-    return jobs.whenComplete((_, _) -> limit.cancel());
+    return ask(coordinator -> coordinator.queryQueues(queues -> JobLoss.find(queues, deleted)))
+        .thenApply(found ->
+            found
+                .map(losses ->
+                    Stream.of(JobLoss.Kind.values())
+                        .flatMap(kind -> jobs(kind, losses).stream())
+                        .toList())
+                .orElse(UNKNOWN));
+  }
+
+  /**
+   * See {@link Coordinator#neededOffsets}; empty if the coordinator cannot tell now. The caller
+   * must hide the groups that its user may not see.
+   */
+  public CompletableFuture<Optional<List<Need>>> neededOffsets(Map<PartitionId, Long> finishedMs) {
+    return finishedMs.isEmpty()
+        ? completedFuture(Optional.of(List.of()))
+        : ask(coordinator -> coordinator.neededOffsets(finishedMs));
+  }
+
+  private <T> CompletableFuture<Optional<T>> ask(
+      Function<Coordinator, CompletableFuture<T>> query) {
+    if (source.isEmpty()) {
+      return completedFuture(Optional.empty());
+    }
+    CompletableFuture<Optional<T>> found =
+        query.apply(source.get().coordinator).handle((value, _) -> Optional.ofNullable(value));
+    Timers.Timer limit =
+        source.get().timers.after(TIMEOUT.toNanos(), () -> found.complete(Optional.empty()));
+    return found.whenComplete((_, _) -> limit.cancel());
   }
 
   private Optional<String> jobs(JobLoss.Kind kind, List<JobLoss> all) {

@@ -43,7 +43,7 @@ final class PointChanges {
       if ((beforeMs <= loweredMs && loweredMs <= nowMs)
           || before
               .topic(id)
-              .filter(old -> log.retention().isLowerThan(old.retention()))
+              .filter(old -> log.retention().asIndexed().isLowerThan(old.retention()))
               .isPresent()) {
         lowered.add(id);
       }

@@ -32,7 +32,9 @@ final class FutureAppendTimes {
     }
     long limitMs =
         Math.max(
-            settings.cleanup().deletes() ? settings.retentionMs() : 0,
+            settings.cleanup().deletes()
+                ? Math.max(settings.retentionMs(), settings.cleanup().finishedMs())
+                : 0,
             settings.cleanup().compacts() ? settings.cleanup().minLagMs() : 0);
     long periodMs =
         limitMs > 0 ? Math.min(limitMs / MARKS_PER_LIMIT, settings.rollMs()) : settings.rollMs();

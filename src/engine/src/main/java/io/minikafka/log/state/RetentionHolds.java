@@ -232,8 +232,10 @@ public final class RetentionHolds {
                 higher(held.retentionBytes(), settings.retentionBytes()))
             : settings.withRetention(-1, -1);
     long minLagMs = kept.compacts() ? kept.minLagMs() : Long.MAX_VALUE;
+    Cleanup cleanup =
+        kept.deletesFinished() ? settings.cleanup() : settings.cleanup().withFinishedMs(-1);
     return retained
-        .withCleanup(settings.cleanup().keepingAtLeast(minLagMs, kept.deleteRetentionMs()))
+        .withCleanup(cleanup.keepingAtLeast(minLagMs, kept.deleteRetentionMs()))
         .withTiering(settings.tiering());
   }
 

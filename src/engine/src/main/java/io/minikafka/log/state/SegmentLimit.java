@@ -61,6 +61,7 @@ public final class SegmentLimit {
     boolean forRetention =
         cleanup.deletes()
             && (isStepOf(settings.retentionMs(), ageMs)
+                || isStepOf(cleanup.finishedMs(), ageMs)
                 || isStepOf(settings.retentionBytes(), bytes));
     boolean forCompaction =
         cleanup.compacts()

@@ -35,6 +35,9 @@ public final class LogTrimmer {
    */
   private static final int MIN_OVERDUE_BYTES = 1 << 20;
 
+  /** A queue's active segment rolls at this fraction of {@code retention.finished.ms}. */
+  private static final int FINISHED_STEPS = 8;
+
   private final OpenLog log;
 
   public LogTrimmer(OpenLog log) {
@@ -109,6 +112,68 @@ public final class LogTrimmer {
       apply();
     }
     return true;
+  }
+
+  /** See {@link io.minikafka.partition.admin.LogMaintenance#findFinished}. */
+  public OptionalLong findFinished(long needed) throws IOException {
+    return log.withCurrentState(now -> {
+      long start = finishedEnd(now, needed);
+      return start > now.start() ? OptionalLong.of(start) : OptionalLong.empty();
+    });
+  }
+
+  /** See {@link io.minikafka.partition.admin.LogMaintenance#announceFinished}. */
+  public boolean announceFinished(long needed, int epoch) throws IOException {
+    return log.withCurrentState(now -> {
+      long start = finishedEnd(now, needed);
+      return now.epoch().number() == epoch && start > now.start() && announceStart(now, start);
+    });
+  }
+
+  /** Like {@link #retainedFrom}, for {@code retention.finished.ms} and at most {@code needed}. */
+  private long finishedEnd(LogState now, long needed) throws IOException {
+    StoreSettings settings = log.heldSettings();
+    if (!settings.cleanup().deletesFinished() || !mayDelete(now, settings)) {
+      return now.start();
+    }
+    long limitMs = settings.cleanup().finishedMs();
+    RetentionTime time = log.context().holds().time();
+    long end = Math.min(needed, Math.min(now.durable(), log.transactions().firstUnstableOffset()));
+    long start = Math.min(end, log.markedOlderThan(limitMs, time));
+    for (SealedSegment segment : now.content().sealed()) {
+      if (segment.nextOffset() > end || !segment.isForced() || !isExpired(segment, limitMs, time)) {
+        break;
+      }
+      start = Math.max(start, segment.nextOffset());
+    }
+    return start;
+  }
+
+  /**
+   * Whether the active segment should roll, so that its finished jobs can be deleted in time. It
+   * does not while a job in an earlier segment is needed, or while many segments wait for another
+   * reason, because a quiet queue would then collect tiny segments.
+   */
+  public boolean needsRollForFinished(long needed) {
+    LogState now = log.state();
+    StoreSettings settings = log.heldSettings();
+    ActiveSegment active = now.content().active();
+    long stepMs = settings.cleanup().finishedMs() / FINISHED_STEPS;
+    return settings.cleanup().deletesFinished()
+        && mayDelete(now, settings)
+        && active != null
+        && now.content().endPosition() > 0
+        && needed > active.baseOffset()
+        && now.content().sealed().size() <= 2 * FINISHED_STEPS
+        && log.context().holds().time().hasExpired(active.firstAppendTime(), stepMs);
+  }
+
+  /** Completes an announced trim. It writes no checkpoint if another log's has stored the start. */
+  public void complete() throws IOException {
+    if (log.checkpoint().pendingStart() > log.checkpoint().durableStart()) {
+      log.context().checkpoints().writeDurably();
+    }
+    apply();
   }
 
   /** Whether size retention can delete the oldest segment now. */

@@ -3,6 +3,7 @@ package io.minikafka.partition.admin;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Inspects and verifies the stored log of a partition. Any thread may call it, also during appends.
@@ -27,6 +28,27 @@ public interface LogMaintenance {
 
   /** When retention may delete the segment that contains {@code offset}. May block. */
   DeletionOutlook deletionOutlook(long offset) throws IOException;
+
+  /** The log's epoch, which a truncation changes. Never blocks. */
+  int epoch();
+
+  /**
+   * The log start that {@code retention.finished.ms} allows if the records from {@code needed} on
+   * must stay; empty if it would not move. Also rolls the active segment if that has finished jobs
+   * of some age. Blocks, and logs a failure.
+   */
+  OptionalLong findFinished(long needed);
+
+  /**
+   * Begins to delete what {@link #findFinished} finds now. Blocks, and logs a failure.
+   *
+   * @param epoch the {@link #epoch} from before {@code needed} was found
+   * @return whether to call {@link #deleteAnnounced}
+   */
+  boolean announceFinished(long needed, int epoch);
+
+  /** Logs that have announced a deletion share the checkpoint of the first call. Blocks. */
+  void deleteAnnounced();
 
   /** Starts to verify every checksum. Never blocks; the caller steps and closes the check. */
   LogCheck check();

@@ -147,14 +147,22 @@ public final class TopicViews {
   private record Cleanup(Cell policy, Cell retention) {
     static Cleanup of(TopicServiceDescribeResponse topic) {
       Cell policy = setting(topic, "cleanup.policy");
+      Stream<String> finished =
+          limits(topic, "retention.finished.ms")
+              .filter(_ -> policy.value().equals("delete"))
+              .map(limit -> limit + " if finished");
       String limits =
-          Stream.of("retention.ms", "retention.bytes")
-              .map(key -> setting(topic, key).value())
-              .filter(limit -> !limit.equals(UNLIMITED))
+          Stream.concat(limits(topic, "retention.ms", "retention.bytes"), finished)
               .collect(Collectors.joining(" or "));
       return new Cleanup(
           policy,
           Cell.text(limits.isEmpty() ? UNLIMITED : limits).when(policy.value().contains("delete")));
+    }
+
+    private static Stream<String> limits(TopicServiceDescribeResponse topic, String... keys) {
+      return Stream.of(keys)
+          .map(key -> setting(topic, key).value())
+          .filter(limit -> !limit.equals(UNLIMITED));
     }
   }
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.console.Browser;
 import io.minikafka.it.fixture.CommandLineRig;
 import io.minikafka.it.fixture.Launcher;
+import io.minikafka.it.jobs.CleanedQueue;
 import io.minikafka.suite.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,6 +101,21 @@ public class DeadLettersIT {
           "sent 1 dead letter back to group g (1 appended for all groups)\n",
           rig.ok("group", "redrive", "g", "--append-missing", "--yes"));
     }
+  }
+
+  @Test
+  void finishedJobsAreDeletedUpToAFailedOneAfterAKill() throws Exception {
+    try (var rig = new CommandLineRig(dir)) {
+      queue(rig).prepare();
+      rig.broker().kill();
+      rig.startAgain();
+      queue(rig).verify();
+    }
+  }
+
+  private static CleanedQueue queue(CommandLineRig rig) {
+    return new CleanedQueue(
+        "127.0.0.1:" + rig.broker().port(), "127.0.0.1:" + rig.broker().httpPort());
   }
 
   @Test

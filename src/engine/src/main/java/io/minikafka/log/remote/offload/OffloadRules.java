@@ -4,6 +4,7 @@ import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.remote.RemoteSegment;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.state.LogState;
+import io.minikafka.partition.Retention;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.partition.Tiering;
 import java.io.IOException;
@@ -119,10 +120,13 @@ final class OffloadRules {
     if (settings.retentionBytes() >= 0) {
       maxBytes = Math.min(maxBytes, settings.retentionBytes() / RETENTION_FRACTION);
     }
+    long limitMs =
+        Math.min(
+            settings.retentionMs() < 0 ? Long.MAX_VALUE : settings.retentionMs(),
+            Retention.of(settings).finishedMs());
     return bytes + next.bytes() <= maxBytes
         && next.nextOffset() - first.baseOffset() <= Integer.MAX_VALUE
-        && (settings.retentionMs() < 0
-            || next.lastAppendTime()
-                <= first.firstAppendTime() + settings.retentionMs() / RETENTION_FRACTION);
+        && (limitMs == Long.MAX_VALUE
+            || next.lastAppendTime() <= first.firstAppendTime() + limitMs / RETENTION_FRACTION);
   }
 }

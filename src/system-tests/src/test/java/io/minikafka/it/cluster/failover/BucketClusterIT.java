@@ -10,6 +10,7 @@ import io.minikafka.bucket.Minio;
 import io.minikafka.bucket.S3Server;
 import io.minikafka.it.cluster.Node;
 import io.minikafka.it.cluster.Operator;
+import io.minikafka.it.jobs.CleanedQueue;
 import io.minikafka.suite.Slow;
 import io.minikafka.suite.Upgrade;
 import java.io.IOException;
@@ -66,6 +67,7 @@ class BucketClusterIT {
               "--port=" + port,
               "--http-port=" + httpPort,
               "-Dminikafka.topics=" + TOPIC,
+              "-Dminikafka.storage.retention-check-interval-ms=1000",
               "-Dminikafka.statefulset-pod=minikafka-" + ordinal);
       pods.add(
           new Pod(
@@ -90,8 +92,10 @@ class BucketClusterIT {
     restart(0, DAY);
     assertServes(DAY);
 
+    queue().prepare();
     leader().node.kill();
     assertServes(DAY);
+    queue().verify();
 
     assertEquals(143, leader().node.terminate());
     Process restore =
@@ -306,6 +310,12 @@ class BucketClusterIT {
   }
 
   /** Checks the default retention, writes one more record, and reads them all. */
+  private CleanedQueue queue() throws Exception {
+    Pod leader = leader();
+    return new CleanedQueue(
+        (String) leader.client.get("bootstrap.servers"), leader.operator.adminAddress());
+  }
+
   private void assertServes(String retention) throws Exception {
     Map<String, Object> client = leader().client;
     try (Admin admin = Admin.create(client);
