@@ -3,7 +3,6 @@ package io.minikafka.bench;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.minikafka.bench.model.RecordValues;
-import io.minikafka.it.cluster.Volume;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +23,7 @@ import picocli.CommandLine.Option;
 
 /** Shows that a queue stops growing. It fails if the broker refuses a job for lack of space. */
 @NullMarked
-@Command(name = "steady-queue", description = "Run a queue on a small volume. Needs root.")
+@Command(name = "steady-queue", description = "Run a queue on a small volume.")
 final class SteadyQueue implements Callable<Integer> {
   private static final String NAME = TrialBroker.PREFIX + "jobs";
   private static final int JOB_BYTES = 1_000;
@@ -39,21 +38,17 @@ final class SteadyQueue implements Callable<Integer> {
   @Option(names = "--finished", description = "The topic's retention.finished.ms.")
   String finished = "1s";
 
-  @Option(names = "--volume-mib", description = "The size of the volume, which is in memory.")
-  int volumeMib = 256;
-
   @Option(names = "--program", description = "The minikafka launcher; it inherits JAVA_OPTS.")
   Path program = Path.of("target/minikafka");
 
-  @Option(names = "--out", description = "Directory in which the volume is mounted.")
+  @Option(names = "--out", description = "Directory for the broker's data, on a volume of its own.")
   Path out = Path.of("bench-results", "steady-queue");
 
   @Override
   public Integer call() throws Exception {
     var writer = new ByteArraySerializer();
     var reader = new ByteArrayDeserializer();
-    try (var _ = Volume.tmpfs(out.toAbsolutePath(), volumeMib);
-        var broker = TrialBroker.startSmall(program, out);
+    try (var broker = TrialBroker.startSmall(program, out);
         var topic = TrialTopic.create(broker, NAME, 1, Map.of("retention.finished.ms", finished));
         var producer = new KafkaProducer<>(broker.kafkaConfig(Map.of()), writer, writer);
         var worker =
