@@ -32,11 +32,15 @@ final class DataLoss {
   }
 
   private static Retention retention(Configs configs) {
+    // A broker of an earlier release does not report this config.
+    long finishedMs =
+        Long.parseLong(configs.effective().getOrDefault("retention.finished.ms", "-1"));
     return Retention.of(
-        policy(configs),
-        Long.parseLong(configs.get("retention.ms")),
-        Long.parseLong(configs.get("retention.bytes")),
-        Long.parseLong(configs.get("delete.retention.ms")),
-        Long.parseLong(configs.get("min.compaction.lag.ms")));
+            policy(configs),
+            Long.parseLong(configs.get("retention.ms")),
+            Long.parseLong(configs.get("retention.bytes")),
+            Long.parseLong(configs.get("delete.retention.ms")),
+            Long.parseLong(configs.get("min.compaction.lag.ms")))
+        .withFinishedMs(policy(configs) == CleanupPolicy.DELETE ? finishedMs : -1);
   }
 }

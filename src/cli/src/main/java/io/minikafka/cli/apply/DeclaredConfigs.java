@@ -54,12 +54,14 @@ record DeclaredConfigs(Map<String, String> values, Map<String, YamlValue> positi
   }
 
   /** Refuses a {@link RetentionTypo}, unless the topic already has that retention. */
-  void checkRetention(String current) throws LineException {
-    YamlValue value = positions.get(RetentionTypo.CONFIG);
-    if (value != null && !value.quantity().equals(current)) {
-      Optional<String> typo = RetentionTypo.inConfig(value.label(), value.quantity());
-      if (typo.isPresent()) {
-        throw value.error(typo.get());
+  void checkRetention(Map<String, String> current) throws LineException {
+    for (String key : RetentionTypo.CONFIGS) {
+      YamlValue value = positions.get(key);
+      if (value != null && !value.quantity().equals(current.get(key))) {
+        Optional<String> typo = RetentionTypo.inConfig(value.label(), value.quantity());
+        if (typo.isPresent()) {
+          throw value.error(typo.get());
+        }
       }
     }
   }

@@ -16,7 +16,6 @@ import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
 import io.minikafka.cli.command.AdminOption;
 import io.minikafka.cli.topic.QueueShorthand;
 import io.minikafka.cli.topic.RecordLoss;
-import io.minikafka.text.RetentionTypo;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -193,7 +192,7 @@ final class TopicSection implements Section {
   private void create(
       Plan plan, Declared topic, Map<TopicServiceCreateRequest, List<String>> validated)
       throws IOException {
-    topic.configs.checkRetention("");
+    topic.configs.checkRetention(Map.of());
     var request =
         TopicServiceCreateRequest.newBuilder()
             .setName(topic.name)
@@ -223,7 +222,7 @@ final class TopicSection implements Section {
       return;
     }
     refuse(topic.conflict.apply(before.own()));
-    topic.configs.checkRetention(before.get(RetentionTypo.CONFIG));
+    topic.configs.checkRetention(before.effective());
     boolean converts =
         topic.configs.values().containsKey(TARGET) && !before.own().containsKey(TARGET);
     // Sends every value: the broker reports effective ones, which may differ from those it stores.

@@ -9,11 +9,11 @@ import io.minikafka.cli.command.ChangeCommand;
 import io.minikafka.cli.option.ConsentOption;
 import io.minikafka.cli.option.KeyValues;
 import io.minikafka.cli.option.WholeNumber;
-import io.minikafka.text.RetentionTypo;
 import io.minikafka.text.Units;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,17 +78,27 @@ final class TopicAlterCommand extends ChangeCommand {
       addPartitions(partitions);
       return 0;
     }
-    Optional<String> typo = KeyValues.retentionTypo(config);
-    if (typo.isPresent() && changesRetention(set)) {
-      throw usageError(typo.get());
+    if (KeyValues.retentionTypo(config).isPresent()) {
+      refuseChangedTypo(set);
     }
     return changeSettings(set);
   }
 
-  private boolean changesRetention(Map<String, String> set) throws IOException {
-    return admin.describeTopic(topic).getSettingsList().stream()
-        .filter(now -> now.getKey().equals(RetentionTypo.CONFIG))
-        .noneMatch(now -> now.getValue().equals(set.get(now.getKey())));
+  /** A retention that the topic already has is not a typo. */
+  private void refuseChangedTypo(Map<String, String> set) throws IOException {
+    Map<String, String> changed = new HashMap<>(set);
+    admin
+        .describeTopic(topic)
+        .getSettingsList()
+        .forEach(now -> changed.remove(now.getKey(), now.getValue()));
+    List<String> options =
+        config.stream()
+            .filter(option -> changed.containsKey(KeyValues.key(option.split("=", 2)[0])))
+            .toList();
+    Optional<String> typo = KeyValues.retentionTypo(options);
+    if (typo.isPresent()) {
+      throw usageError(typo.get());
+    }
   }
 
   private int changeSettings(Map<String, String> set) throws IOException {

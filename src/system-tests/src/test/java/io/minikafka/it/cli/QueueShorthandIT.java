@@ -216,6 +216,10 @@ class QueueShorthandIT {
     assertTrue(apply(file, "").out().endsWith("3 changes made\n"));
     assertEquals("no changes needed\n", apply(file, "--prune").out());
     assertEquals("mails", config("mails.later", "schedule.target.topic"));
+    assertFails("--allow-data-loss", apply(file.replace("30d", "1d"), ""));
+    assertFails("7ms", apply(file.replace("30d", "7"), "--allow-data-loss"));
+    String alter = "topic alter mails --config retention.ms=-1 --config retention.finished.ms=7";
+    assertEquals(2, run(alter + " --yes").exitCode());
     assertFails(
         "not a schedule with the target",
         apply(file.replace("segment.ms: 1h", "schedule.target.topic: other"), ""));
