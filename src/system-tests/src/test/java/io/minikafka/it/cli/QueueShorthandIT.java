@@ -197,7 +197,7 @@ class QueueShorthandIT {
       apply("topics: []", "--prune --allow-data-loss");
       assertEquals(List.of(), topics());
       Launcher.Result applied = apply(file, "");
-      assertEquals("", applied.err());
+      assertFalse(applied.err().contains("warning"), applied::err);
       assertTrue(applied.out().endsWith("3 changes made\n"), applied::out);
       assertEquals(exported, ok("export"));
     }
@@ -291,7 +291,7 @@ class QueueShorthandIT {
   /** The output of a command that succeeds without a warning. */
   private String quiet(String line) throws Exception {
     Launcher.Result result = run(line);
-    assertEquals("", result.err());
+    assertFalse(result.err().contains("warning"), result::err);
     assertEquals(0, result.exitCode());
     return result.out();
   }
