@@ -5,7 +5,6 @@ import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.frontend.http.JobPaths;
 import io.minikafka.net.http.HttpSettings;
 import io.minikafka.net.http.Responses;
-import io.netty.handler.codec.http2.Http2Error;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -27,6 +26,8 @@ public final class JobAdmission {
 
   /** After a standby has forwarded the request, so that only the leader counts it. */
   private static final int MEASURE_ORDER = -94;
+
+  private static final long HTTP2_CANCEL = 8;
 
   private final BrokerAccess broker;
   private final JobObserver observer;
@@ -75,7 +76,7 @@ public final class JobAdmission {
       return false;
     }
     routing.addEndHandler(_ -> place.leave());
-    routing.addHeadersEndHandler(_ -> place.startResponse());
+    routing.addHeadersEndHandler(_ -> place.startResponse(loop.owner()));
     if (route.filter(JobRoute::readsBody).isPresent() && !request.isEnded()) {
       place.awaitBody();
       request.end().onComplete(_ -> place.stopWaiting());
@@ -91,7 +92,7 @@ public final class JobAdmission {
         return;
       }
       if (routing.response().headWritten()) {
-        Responses.abort(routing.request(), Http2Error.CANCEL.code());
+        Responses.abort(routing.request(), HTTP2_CANCEL);
       } else {
         refuse(routing, route, String.valueOf(e.getMessage()));
       }

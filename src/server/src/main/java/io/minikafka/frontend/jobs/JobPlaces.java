@@ -2,6 +2,7 @@ package io.minikafka.frontend.jobs;
 
 import io.minikafka.net.http.CallMemory;
 import io.minikafka.net.http.HttpSettings;
+import io.vertx.core.Vertx;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -11,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -41,7 +41,7 @@ final class JobPlaces {
   private static final int LEAD = 2;
 
   /** A response that is aborted uses an attempt of its jobs, so a prompt reader never yields. */
-  private static final long SLOW_RESPONSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long SLOW_RESPONSE_MS = 1_000;
 
   /**
    * Receipts come first, because a finished job runs again if its receipt is late. Workers come
@@ -57,7 +57,7 @@ final class JobPlaces {
     BUSY,
     AWAITS_BODY,
     AWAITS_JOB,
-    RESPONDS
+    AWAITS_READER
   }
 
   private final int places;
@@ -127,8 +127,8 @@ final class JobPlaces {
   private static Optional<Place> oldestInLargestTopic(
       List<Place> ofUser, long minSize, Predicate<Place> mayEnd) {
     return largest(ofUser, one -> one.topic, minSize, mayEnd)
-        .flatMap(
-            ofTopic -> ofTopic.stream().filter(mayEnd).min(Comparator.comparing(Place::responds)));
+        .flatMap(ofTopic ->
+            ofTopic.stream().filter(mayEnd).min(Comparator.comparing(Place::awaitsReader)));
   }
 
   private Optional<Place> oldestWaitOfLargestGroup(long minSize) {
@@ -154,7 +154,7 @@ final class JobPlaces {
     private String topic = "";
     private String group = "";
     private Activity activity = Activity.BUSY;
-    private long responseStartNanos;
+    private Runnable cancelTimer = () -> {};
 
     /** Why the request is about to be refused, unless it gets work first. */
     private volatile @Nullable String eviction;
@@ -215,10 +215,16 @@ final class JobPlaces {
     }
 
     /** The request yields again if its client is slow to read the response. */
-    void startResponse() {
+    void startResponse(Vertx vertx) {
       synchronized (JobPlaces.this) {
-        activity = Activity.RESPONDS;
-        responseStartNanos = System.nanoTime();
+        long timer = vertx.setTimer(SLOW_RESPONSE_MS, _ -> awaitReader());
+        cancelTimer = () -> vertx.cancelTimer(timer);
+      }
+    }
+
+    private void awaitReader() {
+      synchronized (JobPlaces.this) {
+        activity = Activity.AWAITS_READER;
       }
     }
 
@@ -235,18 +241,17 @@ final class JobPlaces {
     void leave() {
       synchronized (JobPlaces.this) {
         stopWaiting();
+        cancelTimer.run();
         taken.remove(this);
       }
     }
 
     private boolean isIdle() {
-      return responds()
-          ? System.nanoTime() - responseStartNanos > SLOW_RESPONSE_NANOS
-          : activity != Activity.BUSY;
+      return activity != Activity.BUSY;
     }
 
-    private boolean responds() {
-      return activity == Activity.RESPONDS;
+    private boolean awaitsReader() {
+      return activity == Activity.AWAITS_READER;
     }
 
     private boolean awaitsBody() {

@@ -100,7 +100,9 @@ final class ResponseWriter {
     read(first -> {
       head.run();
       started = true;
-      call.place().startResponse();
+      if (body.hasNext()) {
+        call.place().startResponse(call.loop().owner());
+      }
       HttpServerResponse response = call.response();
       if (body.hasNext() && !response.headers().contains(HttpHeaders.CONTENT_LENGTH)) {
         response.setChunked(true);
