@@ -57,7 +57,8 @@ final class AssignedPartition {
     this.groupAssigned = true;
     this.start = new StartPoint.Committed(source);
     this.topic =
-        new TopicInfo(partition.topic(), claim.topicId(), Names.MAX_PARTITIONS, false, false);
+        new TopicInfo(
+            partition.topic(), claim.topicId(), Names.MAX_PARTITIONS, false, false, false);
   }
 
   /** The partition adds itself to this set whenever its fetch parameters change. */

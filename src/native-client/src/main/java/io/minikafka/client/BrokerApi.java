@@ -79,7 +79,9 @@ record BrokerApi(Connection connection, int requestTimeoutMs, ProduceCombiner co
   private static TopicInfo info(Metadata.Topic topic) {
     boolean internal = (topic.flags() & Metadata.INTERNAL) != 0;
     boolean schedule = (topic.flags() & Metadata.SCHEDULE) != 0;
-    return new TopicInfo(topic.topic(), topic.id(), topic.partitions().size(), internal, schedule);
+    boolean hasSchedule = (topic.flags() & Metadata.HAS_SCHEDULE) != 0;
+    return new TopicInfo(
+        topic.topic(), topic.id(), topic.partitions().size(), internal, schedule, hasSchedule);
   }
 
   CompletableFuture<TopicInfo> createTopic(
@@ -92,8 +94,8 @@ record BrokerApi(Connection connection, int requestTimeoutMs, ProduceCombiner co
             new CreateTopic.Request(name, partitions, validateOnly, list),
             requestTimeoutMs)
         .answer()
-        .thenApply(
-            created -> new TopicInfo(name, created.id(), created.partitions(), false, false));
+        .thenApply(created ->
+            new TopicInfo(name, created.id(), created.partitions(), false, false, false));
   }
 
   CompletableFuture<Long> initProducer() {

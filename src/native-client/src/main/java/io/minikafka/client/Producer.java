@@ -320,6 +320,14 @@ public final class Producer implements AutoCloseable {
     return queuesOf(topic, -1).info().schedule();
   }
 
+  /**
+   * Whether the topic is a queue with the config {@code schedule.topic}. It still delivers this
+   * producer's records at once. It blocks and throws as {@link #partitionCount} does.
+   */
+  public boolean hasSchedule(String topic) {
+    return queuesOf(topic, -1).info().hasSchedule();
+  }
+
   /** Calls {@link #close(Duration)} with a timeout of {@code requestTimeoutMs}. */
   @Override
   public void close() {

@@ -5,7 +5,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /** The client's metadata for a topic. */
-record TopicInfo(String name, UUID id, int partitions, boolean internal, boolean schedule) {
+record TopicInfo(
+    String name, UUID id, int partitions, boolean internal, boolean schedule, boolean hasSchedule) {
   static final UUID NO_ID = new UUID(0, 0);
 
   /** Creates the error for a topic that does not exist. */

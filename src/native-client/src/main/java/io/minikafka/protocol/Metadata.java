@@ -24,7 +24,7 @@ public final class Metadata {
 
   /**
    * @param error an {@link ErrorCode}; after an error, the ID is zero and there are no partitions
-   * @param flags see {@link #INTERNAL} and {@link #SCHEDULE}
+   * @param flags see {@link #INTERNAL}, {@link #SCHEDULE} and {@link #HAS_SCHEDULE}
    */
   public record Topic(int error, String topic, UUID id, int flags, List<Partition> partitions) {}
 
@@ -38,6 +38,9 @@ public final class Metadata {
 
   /** Flag of a topic that holds each record until its timestamp. */
   public static final int SCHEDULE = 2;
+
+  /** Flag of a queue whose delayed jobs wait in another topic. */
+  public static final int HAS_SCHEDULE = 4;
 
   public static final Call<RequestV0, ResponseV0> V0 =
       new Call<>(

@@ -5,7 +5,6 @@ import io.minikafka.cli.command.BaseCommand;
 import io.minikafka.cli.command.Change;
 import io.minikafka.cli.command.Failures;
 import io.minikafka.cli.option.BrokerOption;
-import io.minikafka.cli.option.DueTimeConverter;
 import io.minikafka.cli.option.KeyValues;
 import io.minikafka.cli.option.OutputOption;
 import io.minikafka.cli.option.PartitionerOption;
@@ -51,8 +50,8 @@ import picocli.CommandLine.Parameters;
       "  echo hello | minikafka produce greetings",
       "  minikafka produce access --file access.log --batch 1000",
       "  printf 'ada:1\\nbob:2\\n' | minikafka produce users --key-separator :",
-      "  echo remind | minikafka produce jobs.later --key order-17 --at +30d",
-      "  echo digest | minikafka produce jobs.later --key digest --cron '0 6 * * *'",
+      "  echo remind | minikafka produce mails --id order-17 --at +30d",
+      "  echo digest | minikafka produce mails --id digest --cron '0 6 * * *'",
       "  minikafka consume users --output json | minikafka produce copy --input json",
       "  minikafka produce orders --file orders.jsonl --value-schema latest",
       "  minikafka produce blobs --raw --file any.bin --partition 0",
@@ -93,26 +92,7 @@ public final class ProduceCommand extends BaseCommand implements Change {
   @Option(names = "--key", paramLabel = "KEY", description = "The key of every record.")
   @Nullable String key;
 
-  @Option(
-      names = "--at",
-      paramLabel = "TIME",
-      converter = DueTimeConverter.class,
-      description =
-          "The timestamp of every record: now, a duration after now (+30d) or a time with a zone. Only a topic with schedule.target.topic delays records until then.")
-  @Nullable Long timestamp;
-
-  @Option(
-      names = "--cron",
-      paramLabel = "EXPRESSION",
-      description =
-          "Register each record as a recurring job of a schedule, under its key: five fields, such as '0 6 * * mon-fri', or a name such as @daily.")
-  @Nullable String cron;
-
-  @Option(
-      names = "--zone",
-      paramLabel = "ZONE",
-      description = "The time zone of --cron, such as Europe/Berlin. Default: UTC.")
-  @Nullable String zone;
+  @Mixin JobOptions job;
 
   @Option(
       names = "--key-separator",
@@ -186,8 +166,8 @@ public final class ProduceCommand extends BaseCommand implements Change {
 
   private final ProduceOutcome outcome = new ProduceOutcome();
 
-  /** Null without --cron. */
-  private @Nullable RecurringSink recurring;
+  /** Null if the records go to the data port. */
+  private @Nullable JobSink jobSink;
 
   /** Null until a record needs it, so that input without keys never asks the broker. */
   private @Nullable TopicHash keyHash;
@@ -200,13 +180,17 @@ public final class ProduceCommand extends BaseCommand implements Change {
           "--input json cannot be combined with --raw, --key, --key-separator or --null-value");
     }
     checkSchemaOptions();
-    checkCronOptions();
+    boolean hasKeys = key != null || keySeparator != null || input == OutputOption.Kind.JSON;
+    Optional<String> misuse = job.usageError(hasKeys);
+    if (misuse.isPresent()) {
+      throw usageError(misuse.get());
+    }
     ProducerSettings settings = settings();
     LineRecords records =
         new LineRecords(
             topic,
             partition,
-            key,
+            job.id == null ? key : job.id,
             keySeparator,
             nullValue,
             headers.stream().map(this::header).toList());
@@ -217,12 +201,12 @@ public final class ProduceCommand extends BaseCommand implements Change {
       // Report an unknown topic before reading any input.
       int partitionCount = producer.partitionCount(topic);
       checkPartition(partitionCount);
-      var guard = new ScheduleGuard(topic, producer, this::optionalAdmin);
-      if (timestamp != null) {
-        guard.checkDueTime(timestamp, err());
-      }
+      var guard = new ScheduleGuard(topic, producer, job, this::optionalAdmin);
+      guard.checkOptions(err());
+      checkJobService(guard);
       try (ProduceEnd end = new ProduceEnd(producer, () -> interrupted(progress))) {
-        AdminOption admin = schemas.encodes() || cron != null ? admin().orElseThrow() : null;
+        AdminOption admin =
+            schemas.encodes() || guard.needsJobService() ? admin().orElseThrow() : null;
         try (var _ = admin == null ? null : admin.keepConnections()) {
           RecordSink sink = sink(producer, guard, progress, admin);
           if (input == OutputOption.Kind.JSON) {
@@ -295,17 +279,14 @@ public final class ProduceCommand extends BaseCommand implements Change {
     }
   }
 
-  private void checkCronOptions() {
-    if (cron == null) {
-      if (zone != null) {
-        throw usageError("--zone needs --cron");
-      }
-    } else if (timestamp != null) {
-      throw usageError("--cron cannot be combined with --at");
-    } else if (key == null && keySeparator == null && input != OutputOption.Kind.JSON) {
-      throw usageError("--cron needs --key, which names the job");
-    } else if (admin().isEmpty()) {
-      throw usageError("with --broker, --cron needs --admin: the same broker's HTTP port");
+  private void checkJobService(ScheduleGuard guard) {
+    if (guard.needsJobService() && admin().isEmpty()) {
+      throw usageError(
+          "with --broker, --cron or a queue's --at needs --admin: the same broker's HTTP port");
+    }
+    if (guard.isForwarded() && (partition != null || partitioner.value != null)) {
+      throw usageError(
+          "a delayed job's ID chooses its partition; leave out --partition and --partitioner");
     }
   }
 
@@ -315,27 +296,28 @@ public final class ProduceCommand extends BaseCommand implements Change {
 
   private RecordSink sink(
       Producer producer, ScheduleGuard guard, Progress progress, @Nullable AdminOption admin) {
-    RecordSink sink =
-        record -> {
-          if (outcome.failure() == null) {
-            ProducerRecord timed = timestamp == null ? record : record.at(timestamp);
-            guard.checkRecord(timed);
-            var callback = outcome.of(record.value().map(value -> value.length).orElse(0));
-            try {
-              producer.send(placeByKey(timed, producer), callback);
-            } catch (MinikafkaException e) {
-              callback.failed(e);
-            }
-            outcome.show(progress);
-          }
-        };
-    if (admin != null && cron != null) {
-      recurring = new RecurringSink(topic, cron, zone, admin, outcome);
-      sink = recurring;
+    if (admin != null && guard.needsJobService()) {
+      jobSink = new JobSink(topic, job.recurrence(), admin, outcome);
     }
+    RecordSink destination = jobSink != null ? jobSink : dataPort(producer, progress);
+    RecordSink sink = guard.before(destination);
     return admin != null && schemas.encodes()
         ? new EncodingSink(topic, schemas, admin, sink)
         : sink;
+  }
+
+  private RecordSink dataPort(Producer producer, Progress progress) {
+    return record -> {
+      if (outcome.failure() == null) {
+        var callback = outcome.of(record.value().map(value -> value.length).orElse(0));
+        try {
+          producer.send(placeByKey(record, producer), callback);
+        } catch (MinikafkaException e) {
+          callback.failed(e);
+        }
+        outcome.show(progress);
+      }
+    };
   }
 
   private ProducerRecord placeByKey(ProducerRecord record, Producer producer) throws IOException {
@@ -396,7 +378,7 @@ public final class ProduceCommand extends BaseCommand implements Change {
 
   private void summary(Progress progress) {
     progress.end();
-    Optional<Instant> nextRun = Optional.ofNullable(recurring).flatMap(RecurringSink::nextRun);
+    Optional<Instant> nextRun = Optional.ofNullable(jobSink).flatMap(JobSink::nextRun);
     if (output.isJson()) {
       JsonObject json = outcome.json(topic);
       nextRun.ifPresent(time -> json.put("dueTime", time.toString()));

@@ -14,29 +14,65 @@ import java.util.function.Supplier;
 
 /**
  * Stops the mistakes with which {@code produce} would run a job at once, or lose it. The data port
- * says which topics are schedules, because the HTTP port is often unknown. One thread.
+ * says which topics are or have schedules, because the HTTP port is often unknown. One thread.
  */
 final class ScheduleGuard {
   private static final String MAX_AHEAD = "message.timestamp.after.max.ms";
   private static final Duration DEFAULT_MAX_AHEAD = Duration.ofHours(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final String CREATE_QUEUE =
+      "'minikafka topic create NAME --queue' creates a topic that delays jobs";
+
+  /** The clock of a record's writer may be this far ahead without meaning a due time. */
+  private static final long CLOCK_TOLERANCE_MS = 60_000;
 
   private final String topic;
   private final Producer producer;
   private final Supplier<Optional<AdminOption>> admin;
+  private final JobOptions job;
   private final boolean isSchedule;
+  private final boolean isQueue;
+  private boolean hasUsedId;
 
-  ScheduleGuard(String topic, Producer producer, Supplier<Optional<AdminOption>> admin) {
+  ScheduleGuard(
+      String topic, Producer producer, JobOptions job, Supplier<Optional<AdminOption>> admin) {
     this.topic = topic;
     this.producer = producer;
+    this.job = job;
     this.admin = admin;
     this.isSchedule = producer.isSchedule(topic);
+    this.isQueue = producer.hasSchedule(topic);
+  }
+
+  /** Whether the broker passes the records from a queue to its schedule. */
+  boolean isForwarded() {
+    return isQueue && job.isDelayed();
+  }
+
+  /** Whether the records need a {@link JobSink}. */
+  boolean needsJobService() {
+    return isForwarded() || job.cron != null;
+  }
+
+  void checkOptions(PrintWriter err) throws IOException {
+    if (isSchedule || isForwarded()) {
+      return;
+    }
+    if (job.id != null) {
+      throw new IOException(
+          job.isDelayed()
+              ? "%s is not a schedule and has none; %s".formatted(topic, CREATE_QUEUE)
+              : "--id needs --at or --cron, except on a schedule");
+    }
+    if (job.timestamp != null) {
+      checkDueTime(job.timestamp, err);
+    }
   }
 
   /** The broker does not limit the timestamps of the native protocol in an ordinary topic. */
-  void checkDueTime(long dueMs, PrintWriter err) throws IOException {
+  private void checkDueTime(long dueMs, PrintWriter err) throws IOException {
     long aheadMs = dueMs - System.currentTimeMillis();
-    if (aheadMs <= 0 || isSchedule) {
+    if (aheadMs <= 0) {
       return;
     }
     String problem = "%s is not a schedule, so its consumers get records at once".formatted(topic);
@@ -50,8 +86,7 @@ final class ScheduleGuard {
         .anyMatch(
             one -> one.getKey().equals(MAX_AHEAD) && aheadMs > Long.parseLong(one.getValue()))) {
       throw new IOException(
-          "%s, and --at is beyond its %s; 'minikafka schedule list' shows the schedules"
-              .formatted(problem, MAX_AHEAD));
+          "%s, and --at is beyond its %s; %s".formatted(problem, MAX_AHEAD, CREATE_QUEUE));
     }
     err.println("warning: " + problem + ", whatever --at says");
   }
@@ -70,7 +105,50 @@ final class ScheduleGuard {
     }
   }
 
-  void checkRecord(ProducerRecord record) throws IOException {
+  /** Returns a sink that gives each record the time of --at, checks it, and passes it on. */
+  RecordSink before(RecordSink next) {
+    return new RecordSink() {
+      @Override
+      public void accept(ProducerRecord record) throws IOException {
+        ProducerRecord timed = job.timestamp == null ? record : record.at(job.timestamp);
+        checkId();
+        if (isQueue) {
+          checkForQueue(timed);
+        } else if (job.cron == null) {
+          checkForSchedule(timed);
+        }
+        next.accept(timed);
+      }
+
+      @Override
+      public void flush() throws IOException {
+        next.flush();
+      }
+    };
+  }
+
+  private void checkId() throws IOException {
+    if (hasUsedId) {
+      throw new IOException(
+          "--id names one job, and the input's second record would replace the first; it was not sent");
+    }
+    hasUsedId = job.id != null;
+  }
+
+  private void checkForQueue(ProducerRecord record) throws IOException {
+    if (isForwarded() && job.id == null && record.key().isPresent() && record.value().isPresent()) {
+      throw new IOException(
+          "a delayed job on a queue cannot have a key, because jobs with one key would replace each other; name it with --id");
+    }
+    long aheadMs = record.timestamp().orElse(0) - System.currentTimeMillis();
+    if (!isForwarded() && aheadMs > CLOCK_TOLERANCE_MS) {
+      throw new IOException(
+          "a record has a future timestamp, but the queue %s would run it at once; use --at, or copy it to the queue's schedule"
+              .formatted(topic));
+    }
+  }
+
+  private void checkForSchedule(ProducerRecord record) throws IOException {
     // An unset variable gives an empty key. A tombstone passes, to cancel a job that is stored.
     if (isSchedule
         && record.value().isPresent()

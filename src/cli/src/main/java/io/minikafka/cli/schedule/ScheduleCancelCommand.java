@@ -13,10 +13,12 @@ import picocli.CommandLine.Command;
     description = "Cancel waiting jobs, so that they are never delivered.",
     footer = {
       "",
-      JobChangeCommand.FOOTER + " A job that is already cancelled is not an error.",
+      JobChangeCommand.FOOTER
+          + " A job that is already cancelled is not an error. With IDs, the"
+          + " topic can also be a queue.",
       "",
       "Examples:",
-      "  minikafka schedule cancel jobs.later order-17 order-18",
+      "  minikafka schedule cancel mails order-17 order-18",
       "  minikafka schedule cancel jobs.later --filter 'value.customer == 7' --yes"
     })
 final class ScheduleCancelCommand extends JobChangeCommand {

@@ -2,10 +2,14 @@ package io.minikafka.console.records;
 
 import io.minikafka.admin.v1.FoundRecord;
 import io.minikafka.admin.v1.RecordServiceProduceRequest;
+import io.minikafka.admin.v1.Schedule;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.console.http.Request;
+import io.minikafka.console.ui.Alert;
 import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.Field;
+import io.minikafka.console.ui.Link;
+import io.minikafka.console.ui.Tone;
 import io.minikafka.console.view.ScheduleViews;
 import io.minikafka.text.Times;
 import java.time.Instant;
@@ -58,6 +62,20 @@ public final class DueTime {
     }
     return Optional.of(field.onlyIf("to-topic", schedules.toArray(String[]::new)))
         .filter(_ -> !schedules.isEmpty());
+  }
+
+  /** The form of a schedule's target has no due time, so it leads to the form that has one. */
+  static Optional<Alert> scheduleHint(Request request) {
+    return ScheduleViews.all(request).values().stream()
+        .filter(schedule -> schedule.getTargetTopic().equals(request.name()))
+        .map(Schedule::getTopic)
+        .sorted()
+        .findFirst()
+        .map(schedule ->
+            new Alert(
+                Tone.NEUTRAL,
+                "This job runs at once. Delayed jobs wait in %s.".formatted(schedule),
+                Link.to("Add one there", ScheduleViews.home(request, schedule))));
   }
 
   /** A hidden field is posted too, so only a schedule gets its value. */

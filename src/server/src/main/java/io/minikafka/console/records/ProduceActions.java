@@ -61,6 +61,9 @@ final class ProduceActions {
     } else {
       dialog.add(new Alert(Tone.WARNING, "Schemas are not available. " + valueSchema.problem()));
     }
+    if (original.isEmpty()) {
+      DueTime.scheduleHint(request).ifPresent(dialog::add);
+    }
     original.ifPresent(_ -> dialog.add(topicField(request, origin)));
     dialog.add(isJob ? key.text().suggesting("").explained(JOB_KEY) : key.text()).add(value.text());
     DueTime.produceField(request, original).ifPresent(dialog::add);

@@ -12,6 +12,7 @@ import io.minikafka.partition.PartitionStore;
 import io.minikafka.protocol.Metadata;
 import io.minikafka.result.BrokerError;
 import io.minikafka.security.acl.Access;
+import io.minikafka.topic.ScheduleLink;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
 import java.util.ArrayList;
@@ -133,7 +134,8 @@ final class MetadataHandler {
     }
     int flags =
         (topic.isInternal() ? Metadata.INTERNAL : 0)
-            | (topic.entry().own().isSchedule() ? Metadata.SCHEDULE : 0);
+            | (topic.entry().own().isSchedule() ? Metadata.SCHEDULE : 0)
+            | (ScheduleLink.of(topic.entry()).isPresent() ? Metadata.HAS_SCHEDULE : 0);
     return new Metadata.Topic(0, topic.name(), topic.id(), flags, partitions);
   }
 }

@@ -4,8 +4,10 @@ import com.google.protobuf.ByteString;
 import io.minikafka.TopicPartition;
 import io.minikafka.admin.v1.AppendRecord;
 import io.minikafka.admin.v1.JobVersion;
+import io.minikafka.admin.v1.Recurrence;
 import io.minikafka.admin.v1.ScheduleServiceSendJobsRequest;
 import io.minikafka.cli.command.AdminOption;
+import io.minikafka.cli.output.Formats;
 import io.minikafka.client.Ack;
 import io.minikafka.client.Durability;
 import io.minikafka.client.ProducerRecord;
@@ -15,10 +17,14 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Registers the records as recurring jobs, many in each call. One thread. */
-final class RecurringSink implements RecordSink {
+/**
+ * Sends the records as recurring jobs, or as a queue's delayed jobs, many in each call. The data
+ * port can do neither. A record's key is its job's ID. One thread.
+ */
+final class JobSink implements RecordSink {
   private static final int BATCH_JOBS = 500;
   private static final int BATCH_BYTES = 48 << 10;
 
@@ -28,14 +34,16 @@ final class RecurringSink implements RecordSink {
   private long batchBytes;
   private Optional<Instant> nextRun = Optional.empty();
 
-  RecurringSink(
-      String topic, String cron, @Nullable String zone, AdminOption admin, ProduceOutcome outcome) {
+  /**
+   * @param recurrence null for jobs that run once, at their timestamps
+   */
+  JobSink(
+      String topic, @Nullable Recurrence recurrence, AdminOption admin, ProduceOutcome outcome) {
     this.batch = ScheduleServiceSendJobsRequest.newBuilder().setTopic(topic);
     this.admin = admin;
     this.outcome = outcome;
-    batch.getRecurrenceBuilder().setCron(cron);
-    if (zone != null) {
-      batch.getRecurrenceBuilder().setZone(zone);
+    if (recurrence != null) {
+      batch.setRecurrence(recurrence);
     }
   }
 
@@ -49,9 +57,13 @@ final class RecurringSink implements RecordSink {
     batchBytes += job.getSerializedSize();
   }
 
-  private static AppendRecord message(ProducerRecord record) {
+  private AppendRecord message(ProducerRecord record) {
     var job = AppendRecord.newBuilder();
     record.key().map(ByteString::copyFrom).ifPresent(job::setKey);
+    if (!job.hasKey() && !batch.hasRecurrence() && record.value().isPresent()) {
+      job.setKey(ByteString.copyFromUtf8(UUID.randomUUID().toString()));
+    }
+    record.timestamp().ifPresent(ms -> job.setTimestamp(Formats.toProto(Instant.ofEpochMilli(ms))));
     record.value().map(ByteString::copyFrom).ifPresent(job::setValue);
     for (Header header : record.headers()) {
       var added = job.addHeadersBuilder().setKey(header.key());
@@ -81,7 +93,7 @@ final class RecurringSink implements RecordSink {
     }
   }
 
-  /** That of the last job that was registered. */
+  /** That of the last job that was stored. */
   Optional<Instant> nextRun() {
     return nextRun;
   }
