@@ -1,5 +1,8 @@
 package io.minikafka.broker.schedule;
 
+import java.util.Collection;
+import java.util.Optional;
+
 /**
  * How many jobs of a schedule wait. A recurring job counts once.
  *
@@ -8,4 +11,10 @@ package io.minikafka.broker.schedule;
  */
 public record WaitingCount(int jobs, boolean isExact) {
   static final WaitingCount UNKNOWN = new WaitingCount(0, false);
+
+  /** Empty if there are no counts. */
+  public static Optional<WaitingCount> sum(Collection<WaitingCount> counts) {
+    return counts.stream()
+        .reduce((a, b) -> new WaitingCount(a.jobs + b.jobs, a.isExact && b.isExact));
+  }
 }

@@ -1,6 +1,8 @@
 package io.minikafka.cli.group;
 
 import io.minikafka.Counted;
+import io.minikafka.admin.v1.QueueCounts;
+import io.minikafka.admin.v1.QueueServiceDescribeRequest;
 import io.minikafka.admin.v1.QueueServicePurgeRequest;
 import io.minikafka.admin.v1.QueueServicePurgeResponse;
 import io.minikafka.cli.command.ChangeCommand;
@@ -18,7 +20,7 @@ import picocli.CommandLine.Parameters;
     description = "Finish a queue's waiting and retrying jobs without running them.",
     footer = {
       "",
-      "Counts the jobs and asks for confirmation; jobs that are added meanwhile stay. Running jobs"
+      "Counts the jobs and asks for confirmation; delayed jobs, and those that are added meanwhile, stay. Running jobs"
           + " can finish, but are not retried. The records stay in their topics, for other groups."
           + " A purge cannot be undone.",
       "",
@@ -40,6 +42,9 @@ final class GroupPurgeCommand extends ChangeCommand {
   @Override
   public Integer call() throws IOException {
     boolean previews = dryRun || !consent.yes;
+    if (!failed) {
+      noteDelayedJobs();
+    }
     QueueServicePurgeResponse purge = purge(previews, "");
     if (previews && !dryRun && purge.getPurgedJobs() + purge.getRunningJobs() > 0) {
       if (!consent.isGiven(spec, "purge " + inWords(purge))) {
@@ -56,6 +61,15 @@ final class GroupPurgeCommand extends ChangeCommand {
             .put("runningJobs", purge.getRunningJobs()),
         (dryRun ? "would purge " : "purged ") + inWords(purge));
     return 0;
+  }
+
+  private void noteDelayedJobs() throws IOException {
+    var request = QueueServiceDescribeRequest.newBuilder().setGroup(group).build();
+    QueueCounts counts = admin.queues(stub -> stub.describe(request)).getQueue().getCounts();
+    String note = QueueOutput.unpurged(counts);
+    if (!note.isEmpty()) {
+      err().println(note);
+    }
   }
 
   private QueueServicePurgeResponse purge(boolean validateOnly, String token) throws IOException {

@@ -58,12 +58,27 @@ public final class QueueOutput {
   static String inWords(QueueCounts counts) {
     return String.format(
         Locale.ROOT,
-        "%s%,d waiting, %,d running, %,d retrying, %,d failed",
+        "%s%,d waiting, %,d running, %,d retrying, %,d failed%s",
         counts.getWaitingAtMost() ? "at most " : "",
         counts.getWaiting(),
         counts.getRunning(),
         counts.getRetrying(),
-        counts.getFailed());
+        counts.getFailed(),
+        counts.hasDelayed() ? ", " + delayed(counts) + " delayed" : "");
+  }
+
+  /** The number of delayed jobs, such as "at least 24,000". */
+  public static String delayed(QueueCounts counts) {
+    String bound = counts.getDelayedAtLeast() ? "at least " : "";
+    return String.format(Locale.ROOT, "%s%,d", bound, counts.getDelayed());
+  }
+
+  /** The sentence about what a purge leaves; empty if no job is delayed. */
+  public static String unpurged(QueueCounts counts) {
+    return counts.getDelayed() == 0 && !counts.getDelayedAtLeast()
+        ? ""
+        : "A purge leaves the delayed jobs (%s); 'minikafka schedule cancel' removes them."
+            .formatted(delayed(counts));
   }
 
   static JsonObject json(QueueJob job) {

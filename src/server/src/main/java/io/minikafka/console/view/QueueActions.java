@@ -8,6 +8,7 @@ import io.minikafka.admin.v1.QueueServicePauseRequest;
 import io.minikafka.admin.v1.QueueServicePurgeRequest;
 import io.minikafka.admin.v1.QueueServicePurgeResponse;
 import io.minikafka.admin.v1.QueueServiceResumeRequest;
+import io.minikafka.cli.group.QueueOutput;
 import io.minikafka.cli.output.ShellCommand;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Cell;
@@ -101,8 +102,11 @@ public final class QueueActions {
     var purge = QueueServicePurgeRequest.newBuilder().setGroup(group).setFailed(failed);
     var preview = queues(request).purge(purge.clone().setValidateOnly(true).build());
     String verb = failed ? "Dismiss" : "Purge";
+    QueueCounts counts = GroupViews.describe(request).getGroup().getQueue().getCounts();
+    String delayed = failed ? "" : QueueOutput.unpurged(counts);
     if (preview.getPurgedJobs() + preview.getRunningJobs() == 0) {
-      return new Dialog(failed ? "No job has failed" : "No job is unfinished", home(request));
+      return new Dialog(failed ? "No job has failed" : "No job is unfinished", home(request))
+          .text(delayed);
     }
     return new Dialog("%s %s of %s?".formatted(verb, jobs(preview, failed), group), home(request))
         .text(
@@ -110,6 +114,7 @@ public final class QueueActions {
                 ? "They can then no longer be listed or sent back. Jobs that fail from now on are kept."
                 : "These waiting and retrying jobs never run. Jobs that are added from now on are kept.")
         .text(running(preview))
+        .text(delayed)
         .text("The records stay in their topics, for other groups. This cannot be undone.")
         .command(new ShellCommand(failed ? "group purge --failed" : "group purge", group))
         .previewed(purge.setPreviewToken(preview.getPreviewToken()).build())

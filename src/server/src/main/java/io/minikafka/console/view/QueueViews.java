@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 
-/** The page of a queue, which is a share group: its four counts, and its jobs by state or key. */
+/** The page of a queue, which is a share group: its counts, and its jobs by state or key. */
 public final class QueueViews {
   private static final int PAGE_JOBS = 50;
 
@@ -102,7 +102,9 @@ public final class QueueViews {
   static Facts addCounts(Facts facts, Group queue) {
     QueueCounts counts = queue.getQueue().getCounts();
     STATES.forEach(state -> facts.add(state, count(queue.getName(), counts, state)));
-    return facts;
+    return counts.hasDelayed()
+        ? facts.add("Delayed", Cell.text(QueueOutput.delayed(counts)))
+        : facts;
   }
 
   /** Adds a column for each count. They are empty for a consumer group. */

@@ -29,6 +29,7 @@ import io.minikafka.admin.v1.GroupServiceWatchLagRequest;
 import io.minikafka.admin.v1.GroupServiceWatchLagResponse;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.deadletter.DeadLetterQueues;
+import io.minikafka.broker.groups.GroupReport;
 import io.minikafka.broker.offsets.GroupDeletion.Deleted;
 import io.minikafka.caller.Caller;
 import io.minikafka.frontend.grpc.call.Calls;
@@ -36,6 +37,7 @@ import io.minikafka.frontend.grpc.convert.DeadLetterMessages;
 import io.minikafka.frontend.grpc.convert.GroupChangeMessages;
 import io.minikafka.frontend.grpc.convert.GroupMessages;
 import io.minikafka.frontend.grpc.convert.PageToken;
+import io.minikafka.frontend.grpc.convert.QueueMessages;
 import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.result.Futures;
@@ -89,6 +91,17 @@ public class GroupGrpcService implements GroupService {
     return calls.withAccess(access -> describe(request, access));
   }
 
+  private static GroupServiceDescribeResponse described(
+      ControlPlane controls, GroupReport report, boolean withHistory) {
+    var response = GroupMessages.described(report, withHistory).toBuilder();
+    report
+        .lag()
+        .queue()
+        .map(queue -> QueueMessages.status(queue, controls.schedules().delayedJobs(queue)))
+        .ifPresent(response.getGroupBuilder()::setQueue);
+    return response.build();
+  }
+
   private Uni<GroupServiceDescribeResponse> describe(
       GroupServiceDescribeRequest request, Access access) {
     return calls.ask(
@@ -99,8 +112,8 @@ public class GroupGrpcService implements GroupService {
                 .thenCompose(found ->
                     found.compose(report -> {
                       var described =
-                          GroupMessages.described(
-                              report.visibleTo(access), request.getIncludeHistory());
+                          described(
+                              controls, report.visibleTo(access), request.getIncludeHistory());
                       return request.getIncludeActions()
                           ? GroupActionCalls.find(controls, caller, request.getGroup(), report)
                               .thenApply(actions ->

@@ -14,6 +14,7 @@ import io.minikafka.admin.v1.QueueServiceResumeResponse;
 import io.minikafka.frontend.grpc.call.Calls;
 import io.minikafka.frontend.grpc.convert.QueueMessages;
 import io.minikafka.frontend.http.BrokerAccess;
+import io.minikafka.result.Futures;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Uni;
 
@@ -29,11 +30,11 @@ public class QueueGrpcService implements QueueService {
   @Override
   public Uni<QueueServiceDescribeResponse> describe(QueueServiceDescribeRequest request) {
     return calls.ask(
-        (controls, caller) -> controls.queues().describe(caller, request.getGroup()),
-        status ->
-            QueueServiceDescribeResponse.newBuilder()
-                .setQueue(QueueMessages.status(status))
-                .build());
+        (controls, caller) ->
+            Futures.map(
+                controls.queues().describe(caller, request.getGroup()),
+                status -> QueueMessages.status(status, controls.schedules().delayedJobs(status))),
+        queue -> QueueServiceDescribeResponse.newBuilder().setQueue(queue).build());
   }
 
   @Override

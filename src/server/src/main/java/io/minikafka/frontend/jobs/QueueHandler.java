@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.minikafka.broker.queue.admin.QueuedJobPage;
 import io.minikafka.broker.queue.admin.QueuedJobQuery;
 import io.minikafka.broker.records.search.RecordPreview;
+import io.minikafka.broker.schedule.WaitingCount;
 import io.minikafka.group.DeliveryStop;
 import io.minikafka.group.record.DeliveredRange.Failure;
 import io.minikafka.group.share.JobCounts;
@@ -20,6 +21,7 @@ import io.minikafka.security.acl.Operation;
 import io.vertx.core.json.JsonObject;
 import java.util.Base64;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -34,7 +36,10 @@ final class QueueHandler {
     call.authorize(Operation.DESCRIBE, GROUP, group);
     // An autoscaler needs the counts most during a flood of jobs.
     call.takePlace(JobPlaces.Priority.WORKER, "");
-    respond(call, call.administration().describe(call.caller(), group), QueueHandler::status);
+    respond(
+        call,
+        call.administration().describe(call.caller(), group),
+        queue -> status(queue, call.controls().schedules().delayedJobs(queue)));
   }
 
   static void listJobs(JobCall call) {
@@ -79,17 +84,22 @@ final class QueueHandler {
         });
   }
 
-  static JsonObject status(QueueStatus status) {
-    JsonObject json =
-        counts(status.total(), status.stopped(), status.forgotten())
-            .put("paused", status.pausedAtMs().isPresent());
+  static JsonObject status(QueueStatus status, Map<String, WaitingCount> delayed) {
+    JsonObject json = counts(status.total(), status.stopped(), status.forgotten());
+    WaitingCount.sum(delayed.values()).ifPresent(all -> putDelayed(json, all));
+    json.put("paused", status.pausedAtMs().isPresent());
     status.pausedAtMs().ifPresent(ms -> json.put("pausedAt", ms));
     var topics = new JsonObject();
-    status
-        .topics()
-        .forEach(topic ->
-            topics.put(topic.name(), counts(topic.counts(), topic.stopped(), topic.forgotten())));
+    for (QueueStatus.Topic topic : status.topics()) {
+      JsonObject own = counts(topic.counts(), topic.stopped(), topic.forgotten());
+      Optional.ofNullable(delayed.get(topic.name())).ifPresent(count -> putDelayed(own, count));
+      topics.put(topic.name(), own);
+    }
     return json.put("hasWorkers", status.hasWorkers()).put("topics", topics);
+  }
+
+  private static void putDelayed(JsonObject json, WaitingCount count) {
+    putIf(json.put("delayed", count.jobs()), !count.isExact(), "delayedAtLeast", true);
   }
 
   private static JsonObject counts(

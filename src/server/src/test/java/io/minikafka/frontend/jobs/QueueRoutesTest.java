@@ -97,7 +97,8 @@ class QueueRoutesTest {
     var fine = new QueueStatus.Topic("fine", JobCounts.NONE, true);
     JsonObject json =
         QueueHandler.status(
-            new QueueStatus("g", List.of(fine, full), OptionalLong.empty(), OptionalLong.empty()));
+            new QueueStatus("g", List.of(fine, full), OptionalLong.empty(), OptionalLong.empty()),
+            Map.of());
 
     for (JsonObject counts : List.of(json, json.getJsonObject("topics").getJsonObject("full"))) {
       assertEquals("memory", counts.getJsonObject("stopped").getString("code"));

@@ -96,6 +96,54 @@ class ScheduleCommandsIT {
     }
   }
 
+  @Test
+  void aQueueDelaysCountsAndCancelsItsJobs() throws Exception {
+    try (var rig = new CommandLineRig(dir)) {
+      rig.ok("topic", "create", "mails", "--queue");
+      rig.ok("topic", "create", "plain");
+      String one = Files.writeString(dir.resolve("one"), "x\n").toString();
+      String two = Files.writeString(dir.resolve("two"), "y\nz\n").toString();
+      List<String> produce = List.of("produce", "mails", "--file", one);
+      assertFails("name it with --id", run(rig, produce, "--at=+5m", "--key=k"));
+      assertFails("name it with --id", run(rig, produce, "--cron=@daily", "--key=k"));
+      assertFails("--id needs --at", run(rig, produce, "--id=a"));
+      assertFails("1 to 256 bytes", run(rig, produce, "--at=+5m", "--id="));
+      assertFails("--partition", run(rig, produce, "--at=+5m", "--partition=0"));
+      assertFails("--queue", rig.run("produce", "plain", "--file", one, "--at=+5m", "--id=a"));
+      assertEquals("", rig.ok("consume", "mails.later"));
+
+      assertContains("next run", run(rig, produce, "--at=+5m", "--id=a").err());
+      assertContains("next run", run(rig, produce, "--cron=@yearly", "--id=b").err());
+      rig.ok("produce", "mails", "--file", two, "--at=+5m");
+      rig.ok("produce", "mails.later", "--file", one, "--at=+5m", "--id=c");
+      assertFails("one job", rig.run("produce", "mails", "--file", two, "--at=+5m", "--id=d"));
+      Poll.await(() -> rig.ok("group", "describe", "mails").contains("0 failed, 6 delayed"));
+      assertEquals("", rig.ok("consume", "mails"));
+
+      String listed = rig.ok("schedule", "jobs", "mails.later", "--output", "json");
+      String copy = Files.writeString(dir.resolve("listed"), listed).toString();
+      assertFails("at once", rig.run("produce", "mails", "--input", "json", "--file", copy));
+      for (String command : List.of("jobs", "run", "pause")) {
+        String[] id = command.equals("run") ? new String[] {"a"} : new String[0];
+        assertFails("name 'mails.later'", run(rig, List.of("schedule", command, "mails"), id));
+      }
+      assertEquals("cancelled b\ncancelled c\n", rig.ok("schedule", "cancel", "mails", "b", "c"));
+      assertEquals(0, run(rig, produce, "--at=now", "--id=a").exitCode());
+      Poll.await(() ->
+          rig.broker().body("/v1/groups/mails").matches("\\{\"waiting\":1,.*\"delayed\":3,.*"));
+
+      String note = "A purge leaves the delayed jobs (3)";
+      assertContains("Delayed", rig.broker().body("/ui/groups/jobs?group=mails"));
+      assertContains(note, rig.broker().body("/ui/groups/purge?group=mails"));
+      assertContains("runs at once", rig.broker().body("/ui/topics/mails/records/produce"));
+      assertContains(note, rig.run("group", "purge", "mails", "--dry-run").err());
+      rig.ok("group", "purge", "mails", "--yes");
+      assertContains(
+          "0 waiting, 0 running, 0 retrying, 0 failed, 3 delayed",
+          rig.ok("group", "describe", "mails"));
+    }
+  }
+
   private static Launcher.Result run(CommandLineRig rig, List<String> command, String... options)
       throws Exception {
     return rig.run(Stream.concat(command.stream(), Stream.of(options)).toArray(String[]::new));

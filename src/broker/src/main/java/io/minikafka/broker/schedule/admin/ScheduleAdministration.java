@@ -20,11 +20,13 @@ import io.minikafka.broker.schedule.RecentWrites;
 import io.minikafka.broker.schedule.ScheduleStatus;
 import io.minikafka.broker.schedule.ScheduledJobStatus;
 import io.minikafka.broker.schedule.Schedules;
+import io.minikafka.broker.schedule.WaitingCount;
 import io.minikafka.broker.schedule.Window;
 import io.minikafka.broker.schedule.send.JobRouting;
 import io.minikafka.broker.schedule.send.JobSend;
 import io.minikafka.broker.schedule.send.NewJob;
 import io.minikafka.caller.Caller;
+import io.minikafka.group.share.QueueStatus;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
@@ -33,7 +35,9 @@ import io.minikafka.topic.ScheduleLink;
 import io.minikafka.topic.TopicEntry;
 import io.minikafka.topic.TopicPrecondition;
 import io.minikafka.topic.Topics;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -112,6 +116,21 @@ public final class ScheduleAdministration {
 
   public List<ScheduleStatus> list(Access access) {
     return schedules.statuses().stream().filter(one -> access.seesTopic(one.name())).toList();
+  }
+
+  /** By name, the delayed jobs of those of a queue's topics that have a working schedule. */
+  public Map<String, WaitingCount> delayedJobs(QueueStatus queue) {
+    Map<String, WaitingCount> counts = new HashMap<>();
+    for (QueueStatus.Topic topic : queue.topics()) {
+      if (locateThroughQueue(topic.name(), TopicPrecondition.NONE)
+              instanceof Result.Done<Target>(Target found)
+          && !found.topic().name().equals(topic.name())) {
+        schedules
+            .status(found.topic().id())
+            .ifPresent(now -> counts.put(topic.name(), now.waiting()));
+      }
+    }
+    return counts;
   }
 
   public Result<ScheduleStatus> status(String name) {

@@ -14,12 +14,14 @@ import io.minikafka.admin.v1.QueueStatus;
 import io.minikafka.admin.v1.QueueTopicCounts;
 import io.minikafka.broker.queue.admin.QueuedJobPage;
 import io.minikafka.broker.queue.admin.QueuedJobQuery;
+import io.minikafka.broker.schedule.WaitingCount;
 import io.minikafka.group.record.DeliveredRange.Failure;
 import io.minikafka.group.share.JobCounts;
 import io.minikafka.group.share.QueueView.Cursor;
 import io.minikafka.group.share.QueuedJobStatus;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import java.util.Map;
 import java.util.Optional;
 
 /** Converts the requests and results of {@code QueueService}. Stateless. */
@@ -29,22 +31,35 @@ public final class QueueMessages {
   private QueueMessages() {}
 
   public static QueueStatus status(io.minikafka.group.share.QueueStatus status) {
+    return status(status, Map.of());
+  }
+
+  /**
+   * @param delayed by topic
+   */
+  public static QueueStatus status(
+      io.minikafka.group.share.QueueStatus status, Map<String, WaitingCount> delayed) {
     var message =
         QueueStatus.newBuilder()
-            .setCounts(counts(status.total()))
+            .setCounts(counts(status.total(), WaitingCount.sum(delayed.values())))
             .setHasWorkers(status.hasWorkers())
             .setForgottenJobs(status.forgotten());
     status.stopped().ifPresent(stop -> message.setStoppedReason(stop.reason()));
     for (var topic : status.topics()) {
       message.addTopics(
-          QueueTopicCounts.newBuilder().setTopic(topic.name()).setCounts(counts(topic.counts())));
+          QueueTopicCounts.newBuilder()
+              .setTopic(topic.name())
+              .setCounts(counts(topic.counts(), Optional.ofNullable(delayed.get(topic.name())))));
     }
     status.pausedAtMs().ifPresent(ms -> message.setPausedAt(Timestamps.fromMillis(ms)));
     return message.build();
   }
 
-  private static QueueCounts.Builder counts(JobCounts counts) {
-    return QueueCounts.newBuilder()
+  private static QueueCounts.Builder counts(JobCounts counts, Optional<WaitingCount> delayed) {
+    var message = QueueCounts.newBuilder();
+    delayed.ifPresent(
+        count -> message.setDelayed(count.jobs()).setDelayedAtLeast(!count.isExact()));
+    return message
         .setWaiting(counts.waiting())
         .setRunning(counts.running())
         .setRetrying(counts.retrying())
