@@ -4,23 +4,41 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.FreePorts;
+import io.minikafka.bucket.Minio;
+import io.minikafka.bucket.S3Server;
 import io.minikafka.it.cluster.Node;
 import io.minikafka.it.cluster.OnCluster;
 import io.minikafka.it.cluster.SharedStorage;
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.it.fixture.WarmCommands;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An operator manages the schedule "later" through a standby, which then takes over. */
+/** Operators and applications use schedules and queues through a standby, which then takes over. */
 @OnCluster
 @Timeout(600)
 class ScheduleFailoverIT {
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
   @TempDir Path dir;
 
   private final int dataPort = FreePorts.next();
@@ -43,9 +61,8 @@ class ScheduleFailoverIT {
               .formatted(jobs, leaderPort));
 
       Path digest = Files.writeString(dir.resolve("digest"), "again\n");
-      admin("topic create digests");
-      admin("topic create digests.later --config schedule.target.topic=digests");
-      String register = "produce digests.later --key r --cron @yearly --file " + digest;
+      admin("topic create digests --queue");
+      String register = "produce digests --id r --cron @yearly --file " + digest;
       admin(register + " --broker 127.0.0.1:" + leaderPort);
       admin("schedule pause digests.later");
       admin("schedule run digests.later r");
@@ -69,6 +86,9 @@ class ScheduleFailoverIT {
       admin(register + " --broker 127.0.0.1:" + dataPort);
       admin("schedule resume digests.later");
       awaitDigests(1);
+      admin(
+          "produce digests --id late --at +1d --file %s --broker 127.0.0.1:%d"
+              .formatted(digest, dataPort));
       admin("backup create " + archive);
     }
 
@@ -83,10 +103,98 @@ class ScheduleFailoverIT {
       admin("schedule resume later");
       awaitDelivered("d");
       assertEquals("1\n2\n4\n", delivered());
+      assertEquals(200, post("digests/records?id=paused&at=now", "again"));
       admin("schedule resume digests.later");
-      admin("schedule run digests.later r");
-      awaitDigests(2);
+      admin("schedule run digests.later r late");
+      awaitDigests(4);
     }
+  }
+
+  @Test
+  void aQueuesJobsFallDueDuringAFailoverOnStorageNodes() throws Exception {
+    try (Node leader = broker("leader", dir);
+        Node standby = broker("standby", dir)) {
+      failOverAtTheDueTime(leader, standby);
+    }
+  }
+
+  @Test
+  void aQueuesJobsFallDueDuringAFailoverOnABucket() throws Exception {
+    try (Minio minio = Minio.start(dir.resolve("minio"))) {
+      List<String> serve = new ArrayList<>(S3Server.env(minio.environment()));
+      serve.addAll(
+          List.of(
+              Node.launcher(), "serve", "--host=127.0.0.1", "--cluster=" + S3Server.url("prod")));
+      try (Node leader = new Node(dir.resolve("leader"), serve);
+          Node standby = new Node(dir.resolve("standby"), serve)) {
+        failOverAtTheDueTime(leader, standby);
+      }
+    }
+  }
+
+  /**
+   * Three replicas register one job all the time, as if they kept restarting. The leader is killed
+   * just before the job is due, so the new leader gets registrations while the run is overdue.
+   */
+  private void failOverAtTheDueTime(Node leader, Node standby) throws Exception {
+    leader.start("--port=" + FreePorts.next(), "--http-port=" + FreePorts.next());
+    leader.awaitOutput(" serves: ");
+    start(standby).awaitOutput(" stands by: ");
+    admin("topic create mails --queue");
+
+    Instant due = Instant.now().plusSeconds(66).truncatedTo(ChronoUnit.MINUTES);
+    ZonedDateTime time = due.atZone(ZoneOffset.UTC);
+    String daily = "&cron=%d+%d+*+*+*".formatted(time.getMinute(), time.getHour());
+    for (String job : List.of("once&at=" + due, "dropped&at=" + due, "ended" + daily)) {
+      assertEquals(200, post("mails/records?id=" + job, job.split("&", -1)[0]));
+    }
+    assertEquals(200, post("mails/records?id=dropped&at=now&null=true", ""));
+    admin("schedule cancel mails ended");
+
+    var registrations = new AtomicInteger();
+    Runnable replica =
+        () -> {
+          if (post("mails/records?id=daily" + daily, "daily") == 200) {
+            registrations.incrementAndGet();
+          }
+        };
+    try (var replicas = Executors.newScheduledThreadPool(3)) {
+      for (int i = 0; i < 3; i++) {
+        var _ = replicas.scheduleWithFixedDelay(replica, 0, 100, TimeUnit.MILLISECONDS);
+      }
+      Node.await("the due time", () -> Instant.now().isAfter(due.minusMillis(1_500)));
+      leader.kill();
+      assertTrue(registrations.getAndSet(0) >= 3);
+      standby.awaitOutput(" serves: ");
+      Node.await(
+          "more registrations", () -> Instant.now().isAfter(due) && registrations.get() >= 30);
+    }
+    Node.await("the runs", () -> mails().containsAll(List.of("daily", "once")));
+
+    standby.kill();
+    start(leader);
+    // Delivery is in the order of the due times, so no earlier job follows this one.
+    Node.await("a send", () -> post("mails/records?id=last&at=now", "last") == 200);
+    Node.await("the last job", () -> mails().contains("last"));
+    assertEquals(List.of("daily", "last", "once"), mails());
+    String next = admin("schedule jobs mails.later daily --output json");
+    assertTrue(next.contains(due.plus(Duration.ofDays(1)).toString()), next);
+  }
+
+  private List<String> mails() throws Exception {
+    return run("consume mails --broker 127.0.0.1:" + dataPort).out().lines().sorted().toList();
+  }
+
+  /** Returns the status, or 0 if the broker cannot be reached. */
+  private int post(String path, String body) {
+    var request =
+        HttpRequest.newBuilder(
+                URI.create("http://127.0.0.1:%d/v1/topics/%s".formatted(httpPort, path)))
+            .timeout(Duration.ofSeconds(30))
+            .POST(BodyPublishers.ofString(body));
+    return HTTP.sendAsync(request.build(), BodyHandlers.discarding())
+        .handle((response, _) -> response == null ? 0 : response.statusCode())
+        .join();
   }
 
   private Node broker(String name, Path cluster) {
