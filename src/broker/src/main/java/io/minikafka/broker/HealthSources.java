@@ -30,13 +30,18 @@ public interface HealthSources {
       boolean clientCertificateRequired,
       String clusterId) {}
 
-  /** The same values as in the alerts. Each usage is the used part of a limit, by its name. */
+  /**
+   * The same values as in the alerts. Each usage is the used part of a limit, by its name.
+   *
+   * @param jobIdWindows how long the topics that forget job IDs early keep one, by their names
+   */
   record Readings(
       Map<String, Double> usage,
       double segmentUsage,
       Optional<Instant> clientCaExpiry,
       Duration staleOAuthKeys,
-      long unreadableSegments) {}
+      long unreadableSegments,
+      Map<String, Duration> jobIdWindows) {}
 
   List<Topic> topics();
 

@@ -1,5 +1,6 @@
 package io.minikafka.app;
 
+import io.minikafka.broker.jobid.JobIds;
 import com.sun.management.ThreadMXBean;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.Timers;
@@ -412,8 +413,21 @@ final class Assembly {
                 : List.of(own),
             dependencies.clock,
             () -> ConfigProvider.getConfig().getValue("quarkus.http.port", Integer.class))
+        .withJobIds(makeJobIds(data))
         .withSpareConnections(EngineSettings.spareConnections(settings, budget))
         .withListeners(resources.listeners().forServer(dependencies.tls));
+  }
+
+  private JobIds makeJobIds(DataPlane data) {
+    var made =
+        new JobIds(
+            data.topics(),
+            budget.jobIdBytes(),
+            new JobIds.Dependencies(
+                dependencies.clock, data.timers(), data.reader(), UUID.randomUUID()));
+    budget.lendToJobIds(made::memoryBytes);
+    EngineGauges.registerForgottenJobIds(dependencies.registry, made::forgotten);
+    return made;
   }
 
   private WireProtocol kafka(

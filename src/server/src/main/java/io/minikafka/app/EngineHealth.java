@@ -54,7 +54,7 @@ record EngineHealth(
 
   @Override
   public Readings readings() {
-    return new MeterReadings(resources.dependencies().registry()).health(logs.segmentUsage());
+    return new MeterReadings(resources.dependencies().registry()).health(logs.segmentUsage(), server.jobIds().shortenedWindows());
   }
 
   @Override

@@ -105,6 +105,10 @@ public record EngineGauges(
     new Meters(registry).gauge(MeterNames.SCHEDULE_LATENESS, seconds);
   }
 
+  public static void registerForgottenJobIds(MeterRegistry registry, DoubleSupplier count) {
+    new Meters(registry).counter(MeterNames.JOB_IDS_FORGOTTEN, count);
+  }
+
   public static void registerRetentionHeld(MeterRegistry registry, BooleanSupplier held) {
     new Meters(registry).gauge(MeterNames.RETENTION_HELD, () -> held.getAsBoolean() ? 1 : 0);
   }

@@ -19,7 +19,7 @@ public record MeterReadings(MeterRegistry registry) {
         count(MeterNames.FETCHED_BYTES));
   }
 
-  public HealthSources.Readings health(double segmentUsage) {
+  public HealthSources.Readings health(double segmentUsage, Map<String, Duration> jobIdWindows) {
     return new HealthSources.Readings(
         Map.of(
             "schemas",
@@ -32,7 +32,8 @@ public record MeterReadings(MeterRegistry registry) {
         segmentUsage,
         clientCaExpiry(),
         Duration.ofSeconds((long) value(MeterNames.OAUTH_KEYS_STALE)),
-        (long) value(MeterNames.SCRUB_ERRORS));
+        (long) value(MeterNames.SCRUB_ERRORS),
+ jobIdWindows);
   }
 
   /** NaN if this setup has no such metric. */

@@ -1,5 +1,7 @@
 package io.minikafka.net;
 
+import io.minikafka.broker.jobid.JobIds;
+import java.util.Objects;
 import io.minikafka.Timers;
 import io.minikafka.broker.api.Connections;
 import io.minikafka.broker.api.Endpoint;
@@ -64,6 +66,9 @@ public final class DataServer {
   /** Set before the port opens. */
   private ConnectionLimit limit;
 
+  /** Set before the port opens. */
+  private @Nullable JobIds jobIds;
+
   private final AtomicInteger nextLoop = new AtomicInteger();
 
   private final List<DataPort> ports = new CopyOnWriteArrayList<>();
@@ -111,6 +116,12 @@ public final class DataServer {
   /** Allows this many {@linkplain ConnectionLimit spare slots}. Call it before {@link #start}. */
   public DataServer withSpareConnections(int spares) {
     limit = new ConnectionLimit(settings.maxConnections(), spares, data.timers()::nanoTime);
+    return this;
+  }
+
+  /** Provides the IDs for the jobs that arrive over HTTP. Call it before {@link #start}. */
+  public DataServer withJobIds(JobIds ids) {
+    jobIds = ids;
     return this;
   }
 
@@ -252,6 +263,10 @@ public final class DataServer {
 
   public DataSessions sessions() {
     return sessions;
+  }
+
+  public JobIds jobIds() {
+    return Objects.requireNonNull(jobIds);
   }
 
   public NetMemory memory() {

@@ -39,6 +39,7 @@ final class OneOfEach {
     new TransactionGauges(registry, StillCoordinator.make(), InstantSource.system());
     new GroupMeters(registry);
     EngineGauges.registerRetentionHeld(registry, () -> false);
+    EngineGauges.registerForgottenJobIds(registry, () -> 0);
     EngineGauges.registerScheduleLateness(registry, () -> 0);
     new GroupGauges(
         registry, StillCoordinator.make(), 10, 1 << 20, InstantSource.system(), Long.MAX_VALUE);

@@ -4,6 +4,8 @@ import static io.minikafka.security.acl.Operation.DESCRIBE;
 import static io.minikafka.security.acl.ResourceType.GROUP;
 import static io.minikafka.security.acl.ResourceType.TRANSACTIONAL_ID;
 
+import java.util.Map;
+import java.time.Duration;
 import io.minikafka.broker.HealthSources;
 import io.minikafka.limit.Holder;
 import io.minikafka.limit.LimitUse;
@@ -46,7 +48,21 @@ final class LimitChecks {
                     "Raise the memory limit, or delete what is unused."));
           }
         });
+    readings.jobIdWindows().entrySet().stream()
+        .min(Map.Entry.comparingByValue())
+        .ifPresent(topic -> found.add(forgottenIds(topic.getKey(), topic.getValue(), access)));
     return found;
+  }
+
+  private static Finding forgottenIds(String topic, Duration window, Access access) {
+    return Check.LIMITS
+        .risky(
+            "%s forgets job IDs after %d s instead of an hour, so a later repeat is stored again."
+                .formatted(
+                    access.seesTopic(topic) ? "Topic '%s'".formatted(topic) : "A topic",
+                    window.toSeconds()),
+            "Raise the memory limit, or send IDs only with jobs that may be repeated.")
+        .see("reference/limits.md#queues");
   }
 
   private static Finding finding(LimitUse use, Access access) {

@@ -155,11 +155,21 @@ class ChecksTest {
     assertEquals(List.of(RISKY), withSegmentUsage(1.51));
   }
 
+  @Test
+  void namesTheTopicThatForgetsJobIdsSoonest() {
+    var windows = Map.of("mails", Duration.ofMinutes(20), "orders", Duration.ofSeconds(90));
+    var readings =
+        new HealthSources.Readings(Map.of(), 0, Optional.empty(), Duration.ZERO, 0, windows);
+    List<Finding> found = LimitChecks.check(List.of(), readings, UNRESTRICTED);
+    assertEquals(List.of(RISKY), severities(found));
+    assertTrue(found.toString().contains("'orders' forgets job IDs after 90 s"), found::toString);
+  }
+
   private static List<Finding.Severity> withSegmentUsage(double usage) {
     return severities(
         LimitChecks.check(
             List.of(),
-            new HealthSources.Readings(Map.of(), usage, Optional.empty(), Duration.ZERO, 0),
+            new HealthSources.Readings(Map.of(), usage, Optional.empty(), Duration.ZERO, 0, Map.of()),
             UNRESTRICTED));
   }
 

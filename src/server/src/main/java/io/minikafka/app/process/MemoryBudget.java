@@ -39,6 +39,8 @@ public final class MemoryBudget {
    */
   private static final int SCHEDULES_LOAN_PERCENT = 10;
 
+  private static final int JOB_IDS_LOAN_PERCENT = 2;
+
   /** What the heap is used for. */
   public enum Share {
     /**
@@ -94,6 +96,7 @@ public final class MemoryBudget {
   private final Map<String, Long> lowered = new ConcurrentSkipListMap<>();
   private final Map<Share, LongSupplier> lenders = new ConcurrentHashMap<>();
   private volatile BooleanSupplier hasSchedules = () -> false;
+  private volatile LongSupplier jobIdsUsedBytes = () -> 0;
 
   /** The unused memory that the last recovery point needed. */
   private volatile long recoveryPointLoanBytes;
@@ -253,6 +256,19 @@ public final class MemoryBudget {
   }
 
   /**
+   * The heap for the IDs of recent jobs, from the first such job on. They never return this loan,
+   * so the margin covers it if the lenders fill their shares.
+   */
+  public long jobIdBytes() {
+    return percent(JOB_IDS_LOAN_PERCENT);
+  }
+
+  /** The other borrowers get that much less, the schedules first. */
+  public void lendToJobIds(LongSupplier usedBytes) {
+    jobIdsUsedBytes = usedBytes;
+  }
+
+  /**
    * Returns the heap for a recovery point's list of local segments: a fixed part, which the
    * bucket's buffers and the margin cover, and what searches and compaction cannot take. Until the
    * next call, schedules borrow only what the list does not need, because a point that lacks memory
@@ -278,7 +294,7 @@ public final class MemoryBudget {
   private long unusedBytes() {
     return lenders.entrySet().stream()
         .mapToLong(lender -> bytes(lender.getKey()) - lender.getValue().getAsLong())
-        .sum();
+        .sum() - jobIdsUsedBytes.getAsLong();
   }
 
   /**

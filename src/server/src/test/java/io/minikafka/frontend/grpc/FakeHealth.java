@@ -20,7 +20,7 @@ record FakeHealth(List<Topic> topics, Executor reader, Timers timers, Instant no
     implements HealthSources {
   @Override
   public Readings readings() {
-    return new Readings(Map.of(), 0, Optional.empty(), Duration.ZERO, 0);
+    return new Readings(Map.of(), 0, Optional.empty(), Duration.ZERO, 0, Map.of());
   }
 
   @Override

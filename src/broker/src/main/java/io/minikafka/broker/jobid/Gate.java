@@ -1,0 +1,44 @@
+package io.minikafka.broker.jobid;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What sends wait for: a scan, or another send. Unlike a future, it drops a waiter whose request
+ * has ended, so that clients which retry during a stall cannot fill the heap. Thread-safe.
+ */
+final class Gate {
+  private final Set<CompletableFuture<Void>> waiting = new LinkedHashSet<>();
+  private volatile boolean isOpen;
+
+  boolean isOpen() {
+    return isOpen;
+  }
+
+  /** Completes when the gate opens, unless the request has ended by then. */
+  synchronized CompletableFuture<Void> await(CompletableFuture<?> request) {
+    if (isOpen) {
+      return CompletableFuture.completedFuture(null);
+    }
+    var waiter = new CompletableFuture<Void>();
+    waiting.add(waiter);
+    var _ = request.whenComplete((_, _) -> remove(waiter));
+    return waiter;
+  }
+
+  private synchronized void remove(CompletableFuture<Void> waiter) {
+    waiting.remove(waiter);
+  }
+
+  void open() {
+    List<CompletableFuture<Void>> woken;
+    synchronized (this) {
+      isOpen = true;
+      woken = List.copyOf(waiting);
+      waiting.clear();
+    }
+    woken.forEach(waiter -> waiter.complete(null));
+  }
+}
