@@ -41,7 +41,8 @@ paths:
           in: query
           description: >-
             1 to 256 bytes of UTF-8. With at or cron, it becomes the job's key, and replaces the job
-            that waits under it. On a schedule, it is another name for key.
+            that waits under it. On a schedule, it is another name for key. Otherwise the topic
+            stores the job once for up to an hour, with the ID in the header minikafka.id.
           schema: {type: string}
         - name: cron
           in: query
@@ -63,7 +64,7 @@ paths:
           schema: {type: array, items: {type: string}}
         - name: Minikafka-Headers
           in: header
-          description: The record's headers, form-encoded. A null has no equals sign.
+          description: The record's headers, form-encoded. A null has no equals sign. The headers minikafka.id and minikafka.id.check are dropped.
           schema: {type: string, examples: ["a=1&b=%FF"]}
       requestBody:
         content:
@@ -134,7 +135,7 @@ paths:
         "503":
           description: >-
             A temporary fault. If the body has jobs, send again only those with an error.
-            Otherwise send all again, which can duplicate them.
+            Otherwise send all again, which can duplicate those without an id.
           headers: {Retry-After: {description: Seconds., schema: {type: integer}}}
           content:
             application/json:
@@ -482,6 +483,7 @@ components:
         offset: {type: integer, format: int64}
         topic: {description: "The schedule that holds a queue's delayed job; the position is in it.", type: string}
         id: {description: Present with topic., type: string}
+        duplicate: {description: "True if the topic already has a job with this id; the position is that job's.", type: boolean}
     Content:
       description: Text, which is stored as UTF-8. An object or array is stored as compact JSON.
       type: [string, object, array, "null"]

@@ -8,6 +8,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
 import java.util.Arrays;
+import java.util.StringJoiner;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 /** Speaks just enough HTTP/1.1 for the routes of jobs. */
@@ -20,6 +23,8 @@ final class HttpJobClient implements JobClient {
   private final String group;
   private final String authorization;
   private final byte[] response = new byte[16 << 10];
+  private final long idPrefix = ThreadLocalRandom.current().nextLong();
+  private long ids;
 
   // The last response.
   private String head = "";
@@ -37,6 +42,25 @@ final class HttpJobClient implements JobClient {
   @Override
   public void send(byte[] job) throws IOException {
     post("/v1/topics/" + topic + "/records", job);
+  }
+
+  /** Sends the job this often in one request, each time with a new ID or without any. */
+  void send(String job, int count, boolean withIds) throws IOException {
+    if (count == 1) {
+      String query = withIds ? "?id=" + nextId() : "";
+      post("/v1/topics/" + topic + "/records" + query, job.getBytes(ISO_8859_1));
+      return;
+    }
+    var jobs = new StringJoiner(",", "{\"jobs\":[", "]}");
+    for (int i = 0; i < count; i++) {
+      String id = withIds ? "\"id\":\"" + nextId() + "\"," : "";
+      jobs.add("{" + id + "\"value\":\"" + job + "\"}");
+    }
+    post("/v1/topics/" + topic + "/batch", jobs.toString().getBytes(ISO_8859_1));
+  }
+
+  private String nextId() {
+    return new UUID(idPrefix, ids++).toString();
   }
 
   @Override

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -25,6 +26,7 @@ import picocli.CommandLine.Option;
 @Command(name = "http-jobs", description = "Send and work off jobs over HTTP and Kafka's protocol.")
 final class HttpJobs implements Callable<Integer> {
   private static final int JOB_BYTES = 1_000;
+  private static final int BATCH_JOBS = 100;
   private static final int WAIT_MS = 1_000;
 
   enum Protocol {
@@ -44,6 +46,9 @@ final class HttpJobs implements Callable<Integer> {
   @Option(names = "--reps", description = "Rounds per protocol.")
   int reps = 3;
 
+  @Option(names = "--ids", description = "Compare sends with and without IDs instead.")
+  boolean comparesIds;
+
   @Option(names = "--setup", description = "The broker's setup: ${COMPLETION-CANDIDATES}.")
   TrialBroker.Setup setup = TrialBroker.Setup.PLAIN;
 
@@ -59,6 +64,10 @@ final class HttpJobs implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    if (comparesIds) {
+      compareIds();
+      return 0;
+    }
     List<Round> rounds = new ArrayList<>();
     try (var broker = TrialBroker.start(setup, program, out)) {
       for (int rep = -warmUps; rep < reps; rep++) {
@@ -85,6 +94,42 @@ final class HttpJobs implements Callable<Integer> {
     print("Send to worker p50, ms", "%.2f", rounds, round -> round.latency.percentileMs(50));
     print("Send to worker p99, ms", "%.2f", rounds, round -> round.latency.percentileMs(99));
     return 0;
+  }
+
+  /** Every ID is new. In a small heap, the table of IDs is full for most of each round. */
+  private void compareIds() throws Exception {
+    System.out.println("| | Without IDs | With IDs | Ratio |\n|---|---|---|---|");
+    try (var broker = TrialBroker.start(setup, program, out)) {
+      for (int count : List.of(1, BATCH_JOBS)) {
+        List<Rate> without = new ArrayList<>();
+        List<Rate> with = new ArrayList<>();
+        for (int rep = -warmUps; rep < reps; rep++) {
+          String name = TrialBroker.PREFIX + count + "-" + (rep + warmUps);
+          Rate plain = measureSends(broker, name + "-plain", count, false);
+          Rate unique = measureSends(broker, name + "-ids", count, true);
+          if (rep >= 0) {
+            without.add(plain);
+            with.add(unique);
+          }
+        }
+        var columns = List.of(without, with);
+        printRow("Jobs/s, %d per request".formatted(count), "%,.0f", columns, Rate::perSecond);
+        printRow("Broker CPU per job, µs", "%.1f", columns, Rate::brokerCpuMicros);
+      }
+    }
+  }
+
+  private Rate measureSends(TrialBroker broker, String name, int count, boolean withIds)
+      throws Exception {
+    String job = "j".repeat(JOB_BYTES);
+    try (var queue = new Queue(broker, Protocol.HTTP, name)) {
+      Rate requests =
+          queue.measure(client -> {
+            ((HttpJobClient) client).send(job, count, withIds);
+            return true;
+          });
+      return new Rate(requests.perSecond * count, requests.brokerCpuMicros / count);
+    }
   }
 
   private Round runRound(TrialBroker broker, Protocol protocol, String name) throws Exception {
@@ -180,15 +225,19 @@ final class HttpJobs implements Callable<Integer> {
 
   private static void print(
       String title, String format, List<Round> rounds, ToDoubleFunction<Round> figure) {
+    List<List<Round>> columns =
+        Stream.of(Protocol.values())
+            .map(protocol -> rounds.stream().filter(round -> round.protocol == protocol).toList())
+            .toList();
+    printRow(title, format, columns, figure);
+  }
+
+  private static <T> void printRow(
+      String title, String format, List<List<T>> columns, ToDoubleFunction<T> figure) {
     var line = new StringBuilder("| " + title);
     List<Double> medians = new ArrayList<>();
-    for (Protocol protocol : Protocol.values()) {
-      Spread spread =
-          Spread.of(
-              rounds.stream()
-                  .filter(round -> round.protocol == protocol)
-                  .mapToDouble(figure)
-                  .toArray());
+    for (List<T> column : columns) {
+      Spread spread = Spread.of(column.stream().mapToDouble(figure).toArray());
       medians.add(spread.median());
       line.append(
           String.format(

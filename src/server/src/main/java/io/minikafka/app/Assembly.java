@@ -1,6 +1,5 @@
 package io.minikafka.app;
 
-import io.minikafka.broker.jobid.JobIds;
 import com.sun.management.ThreadMXBean;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.Timers;
@@ -24,6 +23,7 @@ import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.ProducerIds;
 import io.minikafka.broker.fetch.Replays;
+import io.minikafka.broker.jobid.JobIds;
 import io.minikafka.broker.queue.JobErrors;
 import io.minikafka.broker.schedule.Schedules;
 import io.minikafka.broker.session.DataSessions;

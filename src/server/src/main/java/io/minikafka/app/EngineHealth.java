@@ -54,7 +54,8 @@ record EngineHealth(
 
   @Override
   public Readings readings() {
-    return new MeterReadings(resources.dependencies().registry()).health(logs.segmentUsage(), server.jobIds().shortenedWindows());
+    return new MeterReadings(resources.dependencies().registry())
+        .health(logs.segmentUsage(), server.jobIds().shortenedWindows());
   }
 
   @Override

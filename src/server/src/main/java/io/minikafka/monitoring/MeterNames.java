@@ -315,7 +315,11 @@ public enum MeterNames {
       Kind.GAUGE,
       "seconds",
       "How far the slowest schedule is behind the clock."),
-  JOB_IDS_FORGOTTEN("job.ids.forgotten", Kind.COUNTER, "", "Job IDs forgotten within their hour for lack of memory."),
+  JOB_IDS_FORGOTTEN(
+      "job.ids.forgotten",
+      Kind.COUNTER,
+      "",
+      "Job IDs forgotten within their hour for lack of memory."),
   GROUP_LAG_UNMEASURED(
       "group.lag.unmeasured",
       Kind.GAUGE,

@@ -33,7 +33,7 @@ public record MeterReadings(MeterRegistry registry) {
         clientCaExpiry(),
         Duration.ofSeconds((long) value(MeterNames.OAUTH_KEYS_STALE)),
         (long) value(MeterNames.SCRUB_ERRORS),
- jobIdWindows);
+        jobIdWindows);
   }
 
   /** NaN if this setup has no such metric. */

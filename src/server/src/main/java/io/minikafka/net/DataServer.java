@@ -1,11 +1,10 @@
 package io.minikafka.net;
 
-import io.minikafka.broker.jobid.JobIds;
-import java.util.Objects;
 import io.minikafka.Timers;
 import io.minikafka.broker.api.Connections;
 import io.minikafka.broker.api.Endpoint;
 import io.minikafka.broker.data.DataPlane;
+import io.minikafka.broker.jobid.JobIds;
 import io.minikafka.broker.session.DataSessions;
 import io.minikafka.limit.LimitUse;
 import io.minikafka.net.memory.NetMemory;
@@ -15,6 +14,7 @@ import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;

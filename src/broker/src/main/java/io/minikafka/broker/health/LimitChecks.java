@@ -4,15 +4,15 @@ import static io.minikafka.security.acl.Operation.DESCRIBE;
 import static io.minikafka.security.acl.ResourceType.GROUP;
 import static io.minikafka.security.acl.ResourceType.TRANSACTIONAL_ID;
 
-import java.util.Map;
-import java.time.Duration;
 import io.minikafka.broker.HealthSources;
 import io.minikafka.limit.Holder;
 import io.minikafka.limit.LimitUse;
 import io.minikafka.limit.SharedLimit;
 import io.minikafka.security.acl.Access;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /** Reports the limits that are full or nearly so, for a caller who may describe the cluster. */

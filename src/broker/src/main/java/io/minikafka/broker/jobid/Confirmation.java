@@ -70,13 +70,17 @@ final class Confirmation {
           if (result instanceof Result.Refused<RecordFields>(Refusal why) && !isGone(why)) {
             fail(candidate, why);
           } else if (result instanceof Result.Done<RecordFields>(RecordFields record)
-              && IdHeaders.read(topic, record, nowMs) instanceof IdHeaders.Sent sent
-              && sent.id().equals(candidate.id)) {
+              && hasId(record, candidate.id)) {
             matches.add(candidate);
           }
           return true;
         });
     confirmIfAppendedRecently(target, matches);
+  }
+
+  private boolean hasId(RecordFields record, ByteBuffer id) {
+    IdHeaders.Sent sent = IdHeaders.read(topic, record, nowMs);
+    return sent != null && sent.id().equals(id);
   }
 
   /**

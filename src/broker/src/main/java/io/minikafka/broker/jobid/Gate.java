@@ -10,8 +10,10 @@ import java.util.concurrent.CompletableFuture;
  * has ended, so that clients which retry during a stall cannot fill the heap. Thread-safe.
  */
 final class Gate {
-  private final Set<CompletableFuture<Void>> waiting = new LinkedHashSet<>();
+  private final Set<Waiter> waiting = new LinkedHashSet<>();
   private volatile boolean isOpen;
+
+  private record Waiter(CompletableFuture<Void> opened) {}
 
   boolean isOpen() {
     return isOpen;
@@ -22,23 +24,23 @@ final class Gate {
     if (isOpen) {
       return CompletableFuture.completedFuture(null);
     }
-    var waiter = new CompletableFuture<Void>();
+    var waiter = new Waiter(new CompletableFuture<>());
     waiting.add(waiter);
     var _ = request.whenComplete((_, _) -> remove(waiter));
-    return waiter;
+    return waiter.opened;
   }
 
-  private synchronized void remove(CompletableFuture<Void> waiter) {
+  private synchronized void remove(Waiter waiter) {
     waiting.remove(waiter);
   }
 
   void open() {
-    List<CompletableFuture<Void>> woken;
+    List<Waiter> woken;
     synchronized (this) {
       isOpen = true;
       woken = List.copyOf(waiting);
       waiting.clear();
     }
-    woken.forEach(waiter -> waiter.complete(null));
+    woken.forEach(waiter -> waiter.opened.complete(null));
   }
 }

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.function.Predicate;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +64,7 @@ final class Hints {
     /** When the topic last forgot an ID early, and that ID's age then, in seconds. */
     long forgotAt = Integer.MIN_VALUE;
 
-    long forgottenAge;
+    int forgottenAge;
   }
 
   Hints(long memoryBytes, LongSupplier nanoTime) {

@@ -1,6 +1,7 @@
 package io.minikafka.broker.jobid;
 
 import io.minikafka.broker.schedule.KeyHasher;
+import io.minikafka.broker.schedule.send.NewJob;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 
@@ -12,7 +13,7 @@ final class IdHasher {
   private static final int PREFIX_BYTES = 2 * Long.BYTES;
 
   private final KeyHasher sha256 = new KeyHasher();
-  private final ByteBuffer input = ByteBuffer.allocate(PREFIX_BYTES + JobIds.MAX_ID_BYTES);
+  private final ByteBuffer input = ByteBuffer.allocate(PREFIX_BYTES + NewJob.MAX_ID_BYTES);
 
   IdHasher(UUID secret, UUID topic) {
     input.putLong(secret.getMostSignificantBits() ^ topic.getMostSignificantBits());

@@ -2,11 +2,12 @@ package io.minikafka.broker.jobid;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.minikafka.TopicIds;
 import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.broker.records.scan.RecordFields;
+import io.minikafka.broker.schedule.send.NewJob;
 import io.minikafka.record.Header;
 import io.minikafka.topic.Topic;
-import io.minikafka.TopicIds;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.UUID;
@@ -84,7 +85,7 @@ public final class IdHeaders {
         };
     RawRecord.of(record, record.timestamp).headers().forEach(found);
     if (found.id == null
-        || found.id.remaining() > JobIds.MAX_ID_BYTES
+        || found.id.remaining() > NewJob.MAX_ID_BYTES
         || found.check == null
         || found.check.remaining() != CHECK_DIGITS) {
       return null;

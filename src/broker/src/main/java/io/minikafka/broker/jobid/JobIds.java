@@ -1,6 +1,5 @@
 package io.minikafka.broker.jobid;
 
-import java.util.concurrent.CancellationException;
 import io.minikafka.Timers;
 import io.minikafka.broker.append.AppendedRecord;
 import io.minikafka.broker.jobid.Confirmation.Candidate;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -24,8 +24,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Leaves the duplicates out of the sends that have IDs. Any thread; never blocks. */
 public final class JobIds {
-  public static final int MAX_ID_BYTES = 256;
-
   static final long WINDOW_MS = TimeUnit.HOURS.toMillis(1);
 
   private final Topics topics;
@@ -74,7 +72,7 @@ public final class JobIds {
    * Cancel the result when the request ends. The store is then no longer called, and an append that
    * has begun keeps its claim.
    *
-   * @param ids of each job; 1 to {@link #MAX_ID_BYTES} bytes
+   * @param ids of each job; 1 to {@code NewJob.MAX_ID_BYTES} bytes
    * @param executor calls the store, unless this method can call it at once
    */
   public CompletableFuture<List<Outcome>> send(

@@ -169,7 +169,8 @@ class ChecksTest {
     return severities(
         LimitChecks.check(
             List.of(),
-            new HealthSources.Readings(Map.of(), usage, Optional.empty(), Duration.ZERO, 0, Map.of()),
+            new HealthSources.Readings(
+                Map.of(), usage, Optional.empty(), Duration.ZERO, 0, Map.of()),
             UNRESTRICTED));
   }
 

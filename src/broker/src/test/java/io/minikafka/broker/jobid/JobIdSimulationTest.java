@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.minikafka.partition.Durability;
 import io.minikafka.sim.Seeds;
-import io.minikafka.suite.Extended; import io.minikafka.suite.Scale; import io.minikafka.suite.Scaled; 
+import io.minikafka.suite.Extended;
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -188,8 +188,7 @@ class JobIdsTest {
   }
 
   private void append(RawRecord record) {
-    AppendedRecord outcome =
-        broker.await(IdBroker.append(target(mails, 0), record, FLUSHED));
+    AppendedRecord outcome = broker.await(IdBroker.append(target(mails, 0), record, FLUSHED));
     assertTrue(outcome instanceof AppendedRecord.Done, outcome::toString);
   }
 }

@@ -293,8 +293,9 @@ public final class MemoryBudget {
   /** A lender that exceeds its share, as stored state may, reduces what the others lend. */
   private long unusedBytes() {
     return lenders.entrySet().stream()
-        .mapToLong(lender -> bytes(lender.getKey()) - lender.getValue().getAsLong())
-        .sum() - jobIdsUsedBytes.getAsLong();
+            .mapToLong(lender -> bytes(lender.getKey()) - lender.getValue().getAsLong())
+            .sum()
+        - jobIdsUsedBytes.getAsLong();
   }
 
   /**

@@ -3,6 +3,7 @@ package io.minikafka.frontend.jobs;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.DataPlane;
+import io.minikafka.broker.jobid.JobIds;
 import io.minikafka.broker.jobs.JobRequest;
 import io.minikafka.broker.jobs.Jobs;
 import io.minikafka.broker.jobs.Work;
@@ -144,6 +145,10 @@ final class JobCall extends HttpCall<JobError> {
 
   RecordAccess records() {
     return controls().records();
+  }
+
+  JobIds jobIds() {
+    return Objects.requireNonNull(server).jobIds();
   }
 
   NetMemory memory() {

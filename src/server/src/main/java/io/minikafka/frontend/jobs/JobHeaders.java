@@ -2,6 +2,7 @@ package io.minikafka.frontend.jobs;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.minikafka.broker.jobid.IdHeaders;
 import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.record.Header;
 import io.minikafka.result.Echo;
@@ -92,6 +93,7 @@ final class JobHeaders {
         headers.add(Header.of(name, header.getValue().getBytes(ISO_8859_1)));
       }
     }
+    headers.removeIf(IdHeaders::isReserved);
     return headers;
   }
 

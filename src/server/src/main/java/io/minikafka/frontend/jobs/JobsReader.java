@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import io.minikafka.broker.jobid.IdHeaders;
 import io.minikafka.broker.jobs.Receipt;
 import io.minikafka.broker.jobs.Settlement;
 import io.minikafka.broker.queue.JobErrors;
@@ -163,7 +164,7 @@ final class JobsReader extends RecordJsonReader {
       switch (field) {
         case "key", "keyBase64" -> readBytes(field, key);
         case "value", "valueBase64" -> readBytes(field, value);
-        case "headers" -> list = isNull ? list : readHeaders();
+        case "headers" -> list = isNull ? list : readJobHeaders();
         case "id" -> readId(id);
         case "at" -> at = readOptional(field);
         case "cron" -> cron = readOptional(field);
@@ -181,6 +182,11 @@ final class JobsReader extends RecordJsonReader {
     }
     return JobTiming.parse(at, cron, zone, now)
         .job(wrap(id.bytes), wrap(key.bytes), wrap(value.bytes), RawRecord.Headers.of(list));
+  }
+
+  /** A worker may pass on the headers of its job, which must not pass on its ID. */
+  private List<Header> readJobHeaders() throws IOException {
+    return readHeaders().stream().filter(header -> !IdHeaders.isReserved(header)).toList();
   }
 
   private void readId(BytesField id) throws IOException {

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.minikafka.broker.append.AppendedRecord;
 import io.minikafka.broker.append.Destination;
+import io.minikafka.broker.jobid.IdHeaders;
+import io.minikafka.broker.jobid.JobIds;
 import io.minikafka.broker.records.keys.KeyPlacement;
 import io.minikafka.broker.records.keys.TopicKeys;
 import io.minikafka.broker.records.scan.RawRecord;
@@ -26,7 +28,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Appends a request's body as one record or as a batch of jobs, and responds when all is fsynced.
@@ -76,7 +83,8 @@ final class SendHandler {
             throw JobError.badRequest(
                 "An empty body is a job that runs now; add null=true to cancel the job, or 'at' to send it");
           }
-          place(call, topic, List.of(isNull ? head : timing.job(id, key, value, headers)), body);
+          List<NewJob> jobs = List.of(isNull ? head : timing.job(id, key, value, headers));
+          place(call, topic, () -> jobs, body);
         });
   }
 
@@ -85,7 +93,8 @@ final class SendHandler {
     var body = new RequestBody(call, JobsReader.MAX_BODY_BYTES, 0);
     call.takePlace(JobPlaces.Priority.SENDER, topic.name());
     body.read(
-        bodyTimeoutMs, json -> place(call, topic, JobsReader.jobs(json, clock.instant()), body));
+        bodyTimeoutMs,
+        json -> place(call, topic, () -> JobsReader.jobs(json.duplicate(), clock.instant()), body));
   }
 
   private static Destination admit(JobCall call, KeyPlacement keys) {
@@ -113,7 +122,9 @@ final class SendHandler {
     };
   }
 
-  private static void place(JobCall call, Topic topic, List<NewJob> jobs, RequestBody body) {
+  private static void place(
+      JobCall call, Topic topic, Supplier<List<NewJob>> parse, RequestBody body) {
+    List<NewJob> jobs = parse.get();
     List<byte[]> tombstones = new ArrayList<>();
     for (NewJob job : jobs) {
       ByteBuffer key = job.record().key();
@@ -122,37 +133,131 @@ final class SendHandler {
       }
     }
     if (tombstones.isEmpty() || topic.partitions().size() == 1) {
-      append(call, topic, DEFAULT_KEYS, jobs, body);
+      store(call, topic, DEFAULT_KEYS, jobs, parse, body);
     } else {
       call.await(
           call.records().placeTombstones(topic, tombstones),
-          keys -> append(call, topic, keys, jobs, body));
+          keys -> store(call, topic, keys, jobs, parse, body));
     }
   }
 
-  private static void append(
-      JobCall call, Topic before, KeyPlacement keys, List<NewJob> jobs, RequestBody body) {
+  private static void store(
+      JobCall call,
+      Topic before,
+      KeyPlacement keys,
+      List<NewJob> jobs,
+      Supplier<List<NewJob>> parse,
+      RequestBody body) {
     // The login, the ACLs, the topic or its schedule may have changed while the body arrived.
     JobSend send = begin(call, admit(call, keys), jobs);
     if (isSchedule(send.routing().named()) != isSchedule(before)) {
-      throw JobError.unavailable("The topic has changed during the request; retry");
+      throw topicChanged();
     }
-    call.checkLease();
-    body.replaceWithRecords(
-        Math.toIntExact(send.memoryBytes(jobs)), memory -> addAll(call, send.using(memory), jobs));
+    if (!send.routing().isScheduled() && hasId(jobs)) {
+      storeOnce(call, send, keys, jobs, parse, body);
+      return;
+    }
+    var outcomes = append(call, send, jobs, i -> i, body);
     IntFunction<String> moreFields = moreFields(send.routing(), jobs);
-    var outcomes = send.append();
-    body.releaseAfter(outcomes);
     call.await(outcomes, all -> respond(call, all, moreFields));
   }
 
-  private static void addAll(JobCall call, JobSend send, List<NewJob> jobs) {
-    for (int i = 0; i < jobs.size(); i++) {
-      Optional<JobError> error = send.add(jobs.get(i)).map(JobError::of);
-      if (error.isPresent()) {
-        throw call.route() == JobRoute.BATCH ? error.get().inJob(i) : error.get();
+  private static boolean hasId(List<NewJob> jobs) {
+    for (NewJob job : jobs) {
+      if (job.id() != null) {
+        return true;
       }
     }
+    return false;
+  }
+
+  /** Leaves out the duplicates. The jobs are checked first, so a duplicate must be valid too. */
+  private static void storeOnce(
+      JobCall call,
+      JobSend checks,
+      KeyPlacement keys,
+      List<NewJob> jobs,
+      Supplier<List<NewJob>> parse,
+      RequestBody body) {
+    for (int i = 0; i < jobs.size(); i++) {
+      refuseIfPresent(call, i, checks.check(jobs.get(i)));
+    }
+    Topic topic = checks.routing().named();
+    var parsed = new AtomicReference<@Nullable List<NewJob>>(jobs);
+    JobIds.Store store =
+        (indexes, headers) -> {
+          List<NewJob> all = Objects.requireNonNullElseGet(parsed.get(), parse);
+          List<NewJob> fresh = new ArrayList<>(indexes.size());
+          indexes.forEach(index -> fresh.add(withId(call, index, all.get(index), headers)));
+          JobSend send = begin(call, admit(call, keys), fresh);
+          if (send.routing().isScheduled() || !send.routing().named().id().equals(topic.id())) {
+            throw topicChanged();
+          }
+          return append(call, send, fresh, indexes::get, body);
+        };
+    var ids = jobs.stream().map(job -> Optional.ofNullable(job.id())).toList();
+    var outcomes = call.jobIds().send(topic, ids, call::later, store);
+    // A request that waits keeps only its body, which is counted and is outside the heap.
+    parsed.set(null);
+    call.onEnd(() -> outcomes.cancel(false));
+    call.await(
+        outcomes,
+        all ->
+            respond(
+                call,
+                all.stream().map(JobIds.Outcome::record).toList(),
+                index -> all.get(index).isDuplicate() ? ",\"duplicate\":true" : ""));
+  }
+
+  private static NewJob withId(JobCall call, int index, NewJob job, IdHeaders headers) {
+    ByteBuffer id = job.id();
+    if (id == null) {
+      return job;
+    }
+    RawRecord record = headers.addTo(job.record(), id);
+    try {
+      JobHeaders.checkSize(record);
+    } catch (JobError e) {
+      throw inJob(call, index, e);
+    }
+    return new NewJob(record, id, job.hasDueTime(), job.recurrence());
+  }
+
+  private static JobError topicChanged() {
+    return JobError.unavailable("The topic has changed during the request; retry");
+  }
+
+  /**
+   * @param indexInRequest of each job, for an error
+   */
+  private static CompletableFuture<List<AppendedRecord>> append(
+      JobCall call,
+      JobSend send,
+      List<NewJob> jobs,
+      IntUnaryOperator indexInRequest,
+      RequestBody body) {
+    call.checkLease();
+    body.replaceWithRecords(
+        Math.toIntExact(send.memoryBytes(jobs)),
+        memory -> {
+          send.using(memory);
+          for (int i = 0; i < jobs.size(); i++) {
+            refuseIfPresent(call, indexInRequest.applyAsInt(i), send.add(jobs.get(i)));
+          }
+        });
+    var outcomes = send.append();
+    body.releaseAfter(outcomes);
+    return outcomes;
+  }
+
+  private static void refuseIfPresent(JobCall call, int index, Optional<Refusal> refusal) {
+    if (refusal.isPresent()) {
+      throw inJob(call, index, JobError.of(refusal.get()));
+    }
+  }
+
+  private static JobError inJob(JobCall call, int index, JobError error) {
+    return call.route() == JobRoute.BATCH ? error.inJob(index) : error;
   }
 
   /** By index, what a job's result has beside its position. It does not keep the jobs' values. */

@@ -1,5 +1,6 @@
 package io.minikafka.it.jobs;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -82,6 +83,18 @@ class StandbySendIT extends SendContract {
 
       assertEquals(204, call(client, accept).statusCode());
       assertEquals(410, call(client, accept).statusCode());
+    }
+  }
+
+  @Test
+  void aRepeatedIdIsADuplicate() throws Exception {
+    createTopic("once");
+    try (var client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      String send = "topics/once/records?id=a";
+      assertEquals("{\"partition\":0,\"offset\":0}", new String(call(client, send).body(), UTF_8));
+      assertEquals(
+          "{\"partition\":0,\"offset\":0,\"duplicate\":true}",
+          new String(call(client, send).body(), UTF_8));
     }
   }
 

@@ -59,9 +59,7 @@ public record JobRouting(Topic named, Topic stored) {
       return error;
     }
     if (!isScheduled()) {
-      return job.id() == null
-          ? Optional.empty()
-          : Optional.of(Refusal.invalid("id", "'id' needs 'at' or 'cron'"));
+      return Optional.empty();
     }
     return (isForwarded() ? job.queueProblem().or(() -> sizeError(job)) : Optional.<Refusal>empty())
         .or(job::scheduleProblem)

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A job as an application has sent it. It refers to the request's buffers.
  *
- * @param id names the job, so that it can be replaced or cancelled
+ * @param id names the job. In a schedule, it replaces or cancels the job. Elsewhere, {@code JobIds}
+ *     uses it to find duplicates.
  * @param hasDueTime whether the sender has chosen the record's timestamp
  */
 public record NewJob(
