@@ -162,7 +162,11 @@ public final class FailedRecords {
   }
 
   void deleteIf(EventContext context, Predicate<PartitionId> which) {
-    keys().filter(key -> which.test(key.partition())).toList().forEach(context::delete);
+    deleteKeysIf(context, key -> which.test(key.partition()));
+  }
+
+  private void deleteKeysIf(EventContext context, Predicate<FailedKey> which) {
+    keys().filter(which).toList().forEach(context::delete);
   }
 
   /** Frees memory. With format 8, there must be a range in memory. */
@@ -188,6 +192,11 @@ public final class FailedRecords {
         Collections.min(archive.summaries(), Comparator.comparingLong(Summary::newestMs));
     archive.delete(context, oldest.key());
     countForgotten(context, oldest.key().partition(), oldest.count());
+  }
+
+  /** Deletes the counts of forgotten records in all partitions. */
+  public void clearForgotten(EventContext context) {
+    deleteKeysIf(context, key -> key.page() == COUNT_PAGE);
   }
 
   private void countForgotten(EventContext context, PartitionId partition, long records) {

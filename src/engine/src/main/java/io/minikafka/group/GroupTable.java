@@ -162,6 +162,11 @@ public final class GroupTable {
     return formatVersion >= FormatVersion.QUEUES;
   }
 
+  /** Whether a stored lock may have its duration. */
+  public boolean storesLockDurations() {
+    return formatVersion >= FormatVersion.QUEUE_TOPICS;
+  }
+
   private void storedChanged(long growth) {
     bytes += growth;
     storedBytes += growth;

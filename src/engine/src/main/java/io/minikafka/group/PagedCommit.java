@@ -167,10 +167,15 @@ public final class PagedCommit {
     return low;
   }
 
+  /**
+   * A retry that is due, or has no delay, is stored without a time. It counts too, because an HTTP
+   * worker can take new jobs faster than such retries. So does a Kafka worker's running range,
+   * which looks the same.
+   */
   static int countDeferred(List<DeliveredRange> ranges) {
     int count = 0;
     for (DeliveredRange range : ranges) {
-      count += range.isDeferred() ? 1 : 0;
+      count += range.count() != DeliveredRange.FINISHED && range.claim() == null ? 1 : 0;
     }
     return count;
   }

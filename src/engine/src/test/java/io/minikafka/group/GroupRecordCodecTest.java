@@ -122,7 +122,7 @@ class GroupRecordCodecTest {
             new GroupRecord.DeliveryPageKey(new CommitKey("g", PARTITION), 2),
             List.of(
                 new DeliveredRange(5, 6, 1)
-                    .withClaim(new DeliveredRange.Claim(PARTITION.topicId(), 9))));
+                    .withClaim(new DeliveredRange.Claim(PARTITION.topicId(), 9, 0))));
     assertEquals(
         "16 00 01000000 67 000102030405060708090a0b0c0d0e0f 03000000 02000000",
         key(page, 1, 1, 4, 1, 16, 4, 4));
@@ -136,6 +136,24 @@ class GroupRecordCodecTest {
     refused(key, value.slice(0, 25));
     refused(key, longer(value));
     refused(key, value.duplicate().put(29, (byte) 1));
+  }
+
+  @Test
+  void lockDurationsFollowTheClaims() {
+    var claim = new DeliveredRange.Claim(PARTITION.topicId(), 9, 0x1234);
+    var page =
+        new GroupRecord.DeliveryPage(
+            new GroupRecord.DeliveryPageKey(new CommitKey("g", PARTITION), 2),
+            List.of(new DeliveredRange(5, 6, 1).withClaim(claim)));
+    assertEquals(
+        "01000000 0500000000000000 0600000000000000 01 00000000"
+            + " 01000000 00000000 000102030405060708090a0b0c0d0e0f 0900000000000000"
+            + " 01000000 34120000",
+        value(page, 4, 8, 8, 1, 4, 4, 4, 16, 8, 4, 4));
+    ByteBuffer key = GroupRecordCodec.key(page);
+    ByteBuffer value = GroupRecordCodec.value(page).orElseThrow();
+    assertEquals(page, GroupRecordCodec.read(GroupProtocols.ALL, key, Optional.of(value)));
+    refused(key, longer(value));
   }
 
   @Test

@@ -40,7 +40,9 @@ class PackedRangesTest {
     long end = random.nextBoolean() ? first + 1 : Long.MAX_VALUE;
     Failure failure = List.of(Failure.values()).get(random.nextInt(Failure.values().length));
     long timeMs = random.nextBoolean() ? 0 : random.nextLong() >> random.nextInt(64);
-    var claim = new Claim(new UUID(random.nextLong(), random.nextLong()), random.nextLong());
+    var claim =
+        new Claim(
+            new UUID(random.nextLong(), random.nextLong()), random.nextLong(), random.nextInt());
     return new DeliveredRange(
         first, end, 1 + random.nextInt(255), failure, timeMs, random.nextBoolean() ? claim : null);
   }

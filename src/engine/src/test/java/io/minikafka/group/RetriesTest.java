@@ -17,6 +17,7 @@ import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.share.Acknowledgement;
 import io.minikafka.group.share.Acknowledgement.Action;
+import io.minikafka.group.share.FailureRequest;
 import io.minikafka.group.share.JobCounts;
 import io.minikafka.group.share.JobLog;
 import io.minikafka.group.share.OffsetRange;
@@ -240,6 +241,56 @@ class RetriesTest {
   }
 
   @Test
+  void restartKeepsTheFirstDurationOfALock() {
+    var token = new UUID(7, 7);
+    driver.configure(GroupConfigKey.SHARE_RECORD_LOCK_DURATION_MS, 60_000);
+    driver.append(1);
+    driver.take(token);
+    driver.configure(GroupConfigKey.SHARE_RECORD_LOCK_DURATION_MS, 5_000);
+    driver.restart();
+    driver.advance(59_999);
+    assertTrue(driver.settle(0, token, Action.RENEW));
+    driver.advance(59_999);
+    assertEquals(1, status().total().running());
+    driver.advance(1);
+    assertEquals(0, status().total().running());
+  }
+
+  @Test
+  void retriesWithoutADelayLeaveMemoryForAnotherQueue() {
+    driver = new ShareDriver(256 << 10);
+    driver.join("a");
+    driver.append(100_000);
+    driver.take("other", new UUID(1, 0));
+    // An HTTP worker gets one last attempt at a time, but many new jobs, so retries pile up.
+    for (int i = 0; i < 3_000 && status().stopped().isEmpty(); i++) {
+      Worker worker = http();
+      acknowledge(worker, settlingEvery(2, fetch(worker, 100), Action.RELEASE));
+    }
+    assertEquals(Optional.of(DeliveryStop.MEMORY), status().stopped());
+    assertEquals(
+        new ShareResponse.Acquired(Map.of(PARTITION, List.of(new DeliveredRange(1, 2, 1)))),
+        driver.take("other", new UUID(1, 1)));
+
+    while (status().stopped().isPresent()) {
+      Worker worker = http();
+      List<DeliveredRange> retries = fetch(worker, 100);
+      assertFalse(retries.isEmpty(), "the retries still run");
+      acknowledge(worker, settlingEvery(1, retries, Action.FINISH));
+    }
+  }
+
+  @Test
+  void dismissalClearsTheCountOfForgottenFailures() {
+    driver.format = FormatVersion.SCHEDULES;
+    settleEvery(2, 21_000, Action.REJECT);
+    var all = Map.of(PARTITION, List.of(new OffsetRange(0, 21_000)));
+    driver.send(new FailureRequest.Dismiss(all, List.of())).resultNow();
+    driver.restart();
+    assertEquals(List.of(0L, 0L), List.of(status().total().failed(), status().forgotten()));
+  }
+
+  @Test
   void statusCountsTheFailuresThatTheOldFormatForgets() {
     driver.format = FormatVersion.SCHEDULES;
     settleEvery(2, 21_000, Action.REJECT);
@@ -280,15 +331,19 @@ class RetriesTest {
     Worker worker = driver.join("a");
     long delivered = 0;
     for (var ranges = fetch(worker, 100); !ranges.isEmpty(); ranges = fetch(worker, 100)) {
-      List<Acknowledgement> acks =
-          LongStream.range(ranges.getFirst().first(), ranges.getLast().end())
-              .mapToObj(
-                  at -> new Acknowledgement(at, at + 1, at % nth == 0 ? action : Action.FINISH))
-              .toList();
+      List<Acknowledgement> acks = settlingEvery(nth, ranges, action);
       acknowledge(worker, acks);
       delivered += acks.size();
     }
     return delivered;
+  }
+
+  private static List<Acknowledgement> settlingEvery(
+      int nth, List<DeliveredRange> ranges, Action action) {
+    return ranges.stream()
+        .flatMapToLong(range -> LongStream.range(range.first(), range.end()))
+        .mapToObj(at -> new Acknowledgement(at, at + 1, at % nth == 0 ? action : Action.FINISH))
+        .toList();
   }
 
   private Worker http() {

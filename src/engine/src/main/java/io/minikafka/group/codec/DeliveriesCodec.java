@@ -18,6 +18,7 @@ import io.minikafka.group.record.DeliveredRange.Claim;
 import io.minikafka.group.record.DeliveredRange.Failure;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 
@@ -28,6 +29,7 @@ import java.util.UUID;
  * list(u64 first, u64 end, u8 count), not empty
  * list(u32 index of a range, u8 failure, i64 releaseTime), left out if empty and last
  * list(u32 index of a range, id token, i64 lockTime), left out if empty; since format 8
+ * list(u32 lockDuration), one for each claim, left out if all are 0; since format 9
  * </pre>
  *
  * <p>A range's count is its number of deliveries, or 255 if it is finished. A release time of -1
@@ -64,19 +66,23 @@ final class DeliveriesCodec {
               field("token", ID, Claimed::token),
               field("lockTime", I64, Claimed::sinceMs)));
 
+  private static final Codec<List<Integer>> DURATIONS = list(U32);
+
   private DeliveriesCodec() {}
 
   static void write(List<DeliveredRange> ranges, Sink out) {
     RANGES.write(ranges, out);
     List<Wait> waits = new ArrayList<>();
     List<Claimed> claims = new ArrayList<>();
+    List<Integer> durations = new ArrayList<>();
     int index = 0;
     for (DeliveredRange range : ranges) {
       if (range.isDeferred() || range.isPurged()) {
         waits.add(new Wait(index, FAILURES.indexOf(range.failure()), range.releasedAtMs()));
       }
-      if (range.claim() instanceof Claim(UUID token, long sinceMs)) {
+      if (range.claim() instanceof Claim(UUID token, long sinceMs, int durationMs)) {
         claims.add(new Claimed(index, token, sinceMs));
+        durations.add(durationMs);
       }
       index++;
     }
@@ -85,6 +91,9 @@ final class DeliveriesCodec {
     }
     if (!claims.isEmpty()) {
       CLAIMS.write(claims, out);
+    }
+    if (durations.stream().anyMatch(durationMs -> durationMs > 0)) {
+      DURATIONS.write(durations, out);
     }
   }
 
@@ -123,13 +132,22 @@ final class DeliveriesCodec {
       }
     }
     if (in.hasRemaining()) {
-      List<Claimed> claims = CLAIMS.readAll(in);
-      for (Claimed one : check(claims, !claims.isEmpty(), "claims")) {
-        // The message must not show the token.
-        check(one.index, one.index >= 0 && one.index < ranges.size(), "claims");
-        ranges.set(one.index, ranges.get(one.index).withClaim(new Claim(one.token, one.sinceMs)));
-      }
+      readClaims(in, ranges);
     }
     return check(ranges, !ranges.isEmpty(), "deliveries");
+  }
+
+  private static void readClaims(ByteBuffer in, List<DeliveredRange> ranges) {
+    List<Claimed> claims = CLAIMS.read(in);
+    List<Integer> durations =
+        in.hasRemaining() ? DURATIONS.readAll(in) : Collections.nCopies(claims.size(), 0);
+    // No message may show a token.
+    check(durations, !claims.isEmpty() && durations.size() == claims.size(), "claims");
+    for (int i = 0; i < claims.size(); i++) {
+      Claimed one = claims.get(i);
+      check(one.index, one.index >= 0 && one.index < ranges.size(), "claims");
+      var claim = new Claim(one.token, one.sinceMs, durations.get(i));
+      ranges.set(one.index, ranges.get(one.index).withClaim(claim));
+    }
   }
 }

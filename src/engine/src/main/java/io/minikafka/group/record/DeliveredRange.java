@@ -49,8 +49,9 @@ public record DeliveredRange(
    *
    * @param token the secret in the worker's receipt
    * @param sinceMs the wall clock time at which the worker took the records
+   * @param durationMs the lock duration at that time; 0 before format 9
    */
-  public record Claim(UUID token, long sinceMs) {}
+  public record Claim(UUID token, long sinceMs, int durationMs) {}
 
   public DeliveredRange(long first, long end, int count, Failure failure, long releasedAtMs) {
     this(first, end, count, failure, releasedAtMs, null);

@@ -75,10 +75,11 @@ public final class PackedRanges extends AbstractList<DeliveredRange> {
         writeVarint(range.releasedAtMs() - timeMs);
         timeMs = range.releasedAtMs();
       }
-      if (range.claim() instanceof Claim(UUID token, long sinceMs)) {
+      if (range.claim() instanceof Claim(UUID token, long sinceMs, int durationMs)) {
         writeVarint(token.getMostSignificantBits());
         writeVarint(token.getLeastSignificantBits());
         writeVarint(sinceMs);
+        writeVarint(durationMs);
       }
     }
 
@@ -119,7 +120,7 @@ public final class PackedRanges extends AbstractList<DeliveredRange> {
       Claim claim =
           (flags & HAS_CLAIM) == 0
               ? null
-              : new Claim(new UUID(readVarint(), readVarint()), readVarint());
+              : new Claim(new UUID(readVarint(), readVarint()), readVarint(), (int) readVarint());
       Failure failure = FAILURE_CODES.get(flags >> FAILURE_SHIFT);
       return new DeliveredRange(first, end, count, failure, hasTime ? timeMs : 0, claim);
     }

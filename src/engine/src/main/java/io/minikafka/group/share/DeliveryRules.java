@@ -336,9 +336,11 @@ final class DeliveryRules {
 
   Lock lock(Worker worker, SendState send) {
     UUID token = worker.token();
-    Claim claim =
-        token != null && context.table.hasQueueFormat() ? new Claim(token, context.wallMs) : null;
     int lockMs = config.shareLockMs();
+    Claim claim =
+        token != null && context.table.hasQueueFormat()
+            ? new Claim(token, context.wallMs, context.table.storesLockDurations() ? lockMs : 0)
+            : null;
     return new Lock(worker, context.wallMs, lockMs, context.nowMs + lockMs, send, claim);
   }
 }

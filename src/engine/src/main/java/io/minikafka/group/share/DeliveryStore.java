@@ -95,17 +95,18 @@ final class DeliveryStore {
    */
   void restoreLocks(PartitionId id) {
     String member = group.httpMember(context.table.topics.nameOf(id));
-    long deadlineMs = context.nowMs + config.shareLockMs();
     List<LockedRange> locks = new ArrayList<>();
     for (DeliveredRange range : group.offsets.get(id).orElseThrow().deliveries()) {
       Claim claim = range.claim();
       if (claim != null) {
+        // The worker still renews at the pace of the first duration, even if that was lowered.
+        int lockMs = Math.max(claim.durationMs(), config.shareLockMs());
         var lock =
             new Lock(
                 Worker.withToken(member, claim.token()),
                 claim.sinceMs(),
-                config.shareLockMs(),
-                deadlineMs,
+                lockMs,
+                context.nowMs + lockMs,
                 SendState.SENT,
                 claim);
         locks.add(new LockedRange(range.first(), range.end(), lock));

@@ -29,7 +29,8 @@ public sealed interface FailureRequest extends GroupRequest {
       implements FailureRequest {}
 
   /**
-   * Dismisses failed records or dead letters, which then cannot be sent back.
+   * Dismisses failed records or dead letters, which then cannot be sent back. It also ends the
+   * group's count of forgotten failures.
    *
    * @param offsets ascending. With dead letters, all earlier ones are dismissed too.
    * @param archived the pages that overlap the offsets

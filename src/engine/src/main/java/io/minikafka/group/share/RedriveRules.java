@@ -127,6 +127,7 @@ final class RedriveRules {
             group.offsets.saveRedriven(context, id, marks(id, List.of(done)));
           }
         });
+    failed.clearForgotten(context);
     return new GroupResult.Done();
   }
 
