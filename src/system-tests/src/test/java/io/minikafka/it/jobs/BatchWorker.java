@@ -28,11 +28,17 @@ public final class BatchWorker {
    */
   public static List<Long> run(Http http, String queue, int deliveries, LongFunction<String> action)
       throws Exception {
+    return run(http, queue, queue, deliveries, action);
+  }
+
+  static List<Long> run(
+      Http http, String group, String topic, int deliveries, LongFunction<String> action)
+      throws Exception {
     List<Long> offsets = new ArrayList<>();
     ObjectNode receipts = JSON.createObjectNode();
     while (offsets.size() < deliveries || !receipts.isEmpty()) {
       int max = Math.min(500, deliveries - offsets.size());
-      String path = "/v1/groups/%1$s/topics/%1$s/work?wait=30s&max=%2$d".formatted(queue, max);
+      String path = "/v1/groups/%s/topics/%s/work?wait=30s&max=%d".formatted(group, topic, max);
       JsonNode response = JSON.readTree(http.post(path, receipts.toString()));
       assertEquals("[]", response.path("gone").toString(), response::toString);
       if (receipts.isEmpty() && response.get("jobs").isEmpty()) {

@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.function.LongFunction;
 import java.util.regex.Pattern;
 
 /**
@@ -65,8 +66,7 @@ public final class HttpWorker implements AutoCloseable {
 
   /** Sends and takes an even number of jobs in one batch, and rejects every other one. */
   public void sendAndRejectHalf(int jobs, String error) throws InterruptedException {
-    String values = String.join(",", Collections.nCopies(jobs, "{\"value\":\"bulk\"}"));
-    batch("topics/jobs/batch", "{\"jobs\":[" + values + "]}");
+    sendBatch(jobs);
     String taken = batch("groups/workers/topics/jobs/work?wait=20s&max=" + jobs, "{}");
     List<String> receipts = RECEIPT.matcher(taken).results().map(found -> found.group(1)).toList();
     assertEquals(jobs, receipts.size(), taken);
@@ -79,6 +79,17 @@ public final class HttpWorker implements AutoCloseable {
     batch(
         "groups/workers/topics/jobs/work?max=0",
         "{\"accept\":[%s],\"reject\":[%s]}".formatted(accepted, rejected));
+  }
+
+  public void sendBatch(int jobs) throws InterruptedException {
+    String values = String.join(",", Collections.nCopies(jobs, "{\"value\":\"bulk\"}"));
+    batch("topics/jobs/batch", "{\"jobs\":[" + values + "]}");
+  }
+
+  /** See {@link BatchWorker#run}. */
+  public List<Long> work(int deliveries, LongFunction<String> action) throws Exception {
+    BatchWorker.Http route = (path, body) -> batch(path.substring("/v1/".length()), body);
+    return BatchWorker.run(route, "workers", "jobs", deliveries, action);
   }
 
   private String batch(String path, String body) throws InterruptedException {

@@ -100,12 +100,16 @@ class ManyFailuresIT {
   @Test
   void oneRedriveSendsEachScatteredFailureBackOnce() throws Exception {
     rejectEveryOther(24_000);
-    var worker = threads.submit(() -> work(12_000, _ -> "reject"));
+    var redrive = threads.submit(this::redrive);
+    // A worker that starts earlier can keep up, and the command would never have to wait.
+    Poll.await(() -> ok("group describe hooks").contains("5,000 waiting"));
+    List<Long> offsets = work(12_000, _ -> "reject");
 
-    assertEquals("sent 12,000 dead letters back to group hooks\n", ok("group redrive hooks --yes"));
+    assertEquals(0, redrive.get().exitCode(), redrive.get()::err);
+    assertEquals("sent 12,000 dead letters back to group hooks\n", redrive.get().out());
     assertEquals(
         LongStream.range(0, 12_000).map(i -> 2 * i).boxed().toList(),
-        worker.get().stream().sorted().toList());
+        offsets.stream().sorted().toList());
     assertTrue(
         ok("group describe hooks").contains("0 waiting, 0 running, 0 retrying, 12,000 failed"));
   }
@@ -113,14 +117,17 @@ class ManyFailuresIT {
   @Test
   void redriveWithoutWorkersEndsAndSaysHowManyRemain() throws Exception {
     rejectEveryOther(12_000);
-    // It needs a process of its own, because WarmCommands ends a command after a minute.
-    Launcher.Result result =
-        Launcher.run(
-            "group", "redrive", "hooks", "--yes", "--admin", "127.0.0.1:" + broker.httpPort());
+    Launcher.Result result = redrive();
     assertEquals(1, result.exitCode());
     assertTrue(result.err().contains("sent 5,000 dead letters back"), result::err);
     assertTrue(
         result.err().contains("no progress for 60 s, with 1,000 dead letters left"), result::err);
+  }
+
+  /** It needs a process of its own, because WarmCommands ends a command after a minute. */
+  private Launcher.Result redrive() throws Exception {
+    return Launcher.run(
+        "group", "redrive", "hooks", "--yes", "--admin", "127.0.0.1:" + broker.httpPort());
   }
 
   private void rejectEveryOther(int jobs) throws Exception {

@@ -1,8 +1,10 @@
 package io.minikafka.it.upgrade;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.minikafka.it.cluster.Node;
 import io.minikafka.it.jobs.DefaultDeployment;
 import io.minikafka.it.jobs.DefaultDeployment.Setup;
@@ -17,9 +19,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +45,11 @@ class QueueUpgradeIT {
 
   /** More than a group keeps in memory. */
   private static final int SCATTERED_FAILURES = 10_500;
+
+  /** More than the previous release lets wait in a partition. */
+  private static final int SCATTERED_RETRIES = 5_500;
+
+  private static final int ATTEMPTS = 5;
 
   private enum State {
     WAITING,
@@ -71,17 +81,17 @@ class QueueUpgradeIT {
 
   @Test
   void singleBroker() throws Exception {
-    upgradeAndGoBack(Setup.SINGLE);
+    upgradeGoBackAndFinalize(Setup.SINGLE);
   }
 
   @Test
   void clusterOnABucket() throws Exception {
-    upgradeAndGoBack(Setup.CLUSTER_ON_BUCKET);
+    upgradeGoBackAndFinalize(Setup.CLUSTER_ON_BUCKET);
   }
 
   @Test
   void clusterWithStorageNodes() throws Exception {
-    upgradeAndGoBack(Setup.CLUSTER_WITH_STORAGE_NODES);
+    upgradeGoBackAndFinalize(Setup.CLUSTER_WITH_STORAGE_NODES);
   }
 
   @Test
@@ -111,11 +121,7 @@ class QueueUpgradeIT {
 
   @Test
   void errorTextsAndManyFailuresKeepTheWayBack() throws Exception {
-    deployment.start(Setup.SINGLE, previous);
-    worker = deployment.newWorker();
-    deployment.run("topic create jobs");
-    settle(sendAndTake(), "accept", State.FINISHED);
-    deployment.replaceBrokers(Node.launcher());
+    upgradeAfterOneJob();
     failScatteredJobs();
 
     deployment.replaceBrokers(previous);
@@ -129,6 +135,88 @@ class QueueUpgradeIT {
     assertContains(
         "\"purgedJobs\":" + failed,
         deployment.run("group purge workers --failed --yes --output json"));
+  }
+
+  @Test
+  void snoozesAndManyRetriesKeepTheWayBack() throws Exception {
+    upgradeAfterOneJob();
+    setRetryDelay("0");
+    send();
+    for (int attempt = 1; attempt < ATTEMPTS; attempt++) {
+      settle(take(), "release", State.WAITING);
+    }
+    Job onLastAttempt = take();
+    settle(onLastAttempt, "return?delay=1h", State.RETRYING);
+    Job onFirstAttempt = sendAndTake();
+    settle(onFirstAttempt, "return?delay=1h", State.RETRYING);
+    setRetryDelay("1h");
+    for (int sent = 0; sent < 2 * SCATTERED_RETRIES; sent += 500) {
+      worker.sendBatch(500);
+    }
+    List<Long> delivered =
+        worker.work(2 * SCATTERED_RETRIES, offset -> offset % 2 == 0 ? "release" : "accept");
+    assertCounts("0 waiting, 0 running, 5,502 retrying, 0 failed");
+
+    // The previous release ends each snooze at once, and counts it as an attempt.
+    deployment.replaceBrokers(previous);
+    states.put(onFirstAttempt.value(), State.WAITING);
+    finishWaitingJobs();
+    assertCounts("0 waiting, 0 running, 5,500 retrying, 1 failed");
+
+    deployment.replaceBrokers(Node.launcher());
+    assertCounts("0 waiting, 0 running, 5,500 retrying, 1 failed");
+    deployment.run("group redrive workers --yes");
+    states.put(onLastAttempt.value(), State.WAITING);
+    attempts.remove(onLastAttempt.value());
+    finishWaitingJobs();
+    setRetryDelay("0");
+    assertEquals(
+        delivered.stream().filter(offset -> offset % 2 == 0).toList(),
+        worker.work(SCATTERED_RETRIES, _ -> "accept").stream().sorted().toList());
+    assertCounts("0 waiting, 0 running, 0 retrying, 0 failed");
+  }
+
+  @Test
+  void archivedFailuresThatRanAgainKeepTheWayBack() throws Exception {
+    upgradeAfterOneJob();
+    failScatteredJobs();
+    deployment.run("group reset workers --topic jobs --to-earliest --force --yes");
+    // The broker stops at once, so the newest reruns are usually still marks beside their page.
+    worker.work(2_001, _ -> "accept");
+    List<Long> neverSucceeded =
+        LongStream.rangeClosed(1_001, SCATTERED_FAILURES).map(i -> 2 * i).boxed().toList();
+
+    // The previous release ignores the marks, so it can also list jobs that have succeeded.
+    deployment.replaceBrokers(previous);
+    deployment.run("group reset workers --topic jobs --to-latest --force --yes");
+    assertTrue(redriveCount() >= neverSucceeded.size());
+
+    deployment.replaceBrokers(Node.launcher());
+    int listed = redriveCount();
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      var redriven = threads.submit(() -> worker.work(listed, _ -> "accept"));
+      deployment.run("group redrive workers --yes");
+      assertTrue(Set.copyOf(redriven.get()).containsAll(neverSucceeded));
+    }
+    assertCounts("0 waiting, 0 running, 0 retrying, 0 failed");
+  }
+
+  /** Unlike the failed count, it is exact before the broker has rewritten the archived pages. */
+  private int redriveCount() throws Exception {
+    String preview = deployment.run("group redrive workers --dry-run --output json");
+    return new ObjectMapper().readTree(preview).get("redrivenCount").asInt();
+  }
+
+  private void upgradeAfterOneJob() throws Exception {
+    deployment.start(Setup.SINGLE, previous);
+    worker = deployment.newWorker();
+    deployment.run("topic create jobs");
+    settle(sendAndTake(), "accept", State.FINISHED);
+    deployment.replaceBrokers(Node.launcher());
+  }
+
+  private void assertCounts(String counts) throws Exception {
+    assertContains(counts, deployment.run("group describe workers"));
   }
 
   private void failScatteredJobs() throws Exception {
@@ -147,7 +235,7 @@ class QueueUpgradeIT {
     assertTrue(output.contains(expected), output);
   }
 
-  private void upgradeAndGoBack(Setup setup) throws Exception {
+  private void upgradeGoBackAndFinalize(Setup setup) throws Exception {
     // The test makes 2,000 requests in a row, and each waits for the next PUT.
     deployment.start(setup, previous, "-Dminikafka.cluster.write-interval-ms=10");
     worker = deployment.newWorker();
@@ -159,6 +247,7 @@ class QueueUpgradeIT {
 
     replaceBrokers(Node.launcher());
     addJobsInEveryState();
+    assertContains("8 of 9", deployment.run("upgrade status"));
 
     replaceBrokers(previous);
     finishEveryJob();
@@ -167,8 +256,25 @@ class QueueUpgradeIT {
 
     replaceBrokers(Node.launcher());
     addJobsInEveryState();
+    deployment.run("upgrade finalize --yes");
+    assertContains("9 of 9", deployment.run("upgrade status"));
+    addJobsInEveryState();
     deployment.killLeader();
+    assertPreviousReleaseRefuses(setup);
     finishEveryJob();
+  }
+
+  private void assertPreviousReleaseRefuses(Setup setup) throws Exception {
+    Node broker = deployment.stopBrokers().useLauncher(previous).start();
+    if (setup == Setup.SINGLE) {
+      broker.assertRefused(1, "has version 9, this broker knows version 8");
+    } else {
+      broker.awaitOutput("cannot take over: the cluster has directory format 9");
+      assertEquals(143, broker.terminate());
+      assertFalse(broker.output().contains(" serves: "), broker.output());
+    }
+    broker.useLauncher(Node.launcher());
+    deployment.awaitAllBrokers();
   }
 
   private void addJobsInEveryState() throws Exception {
