@@ -3,12 +3,36 @@ export type HeaderValue = string | Uint8Array | null;
 export type Position = {
     partition: number;
     offset: number;
+    /**
+     * The queue's schedule, if the job waits there.
+     */
+    topic?: string;
+    /**
+     * The job's ID. That of a delayed job can `cancel` it.
+     */
+    id?: string;
+    /**
+     * True if an earlier send, or an earlier try of this one, has stored this ID.
+     */
+    duplicate?: boolean;
 };
 export type Counts = {
     waiting: number;
     running: number;
     retrying: number;
     failed: number;
+    /**
+     * The delayed and recurring jobs. Of many thousands, it can be a lower bound.
+     */
+    delayed: number;
+    /**
+     * Present while a limit keeps new jobs waiting.
+     */
+    stopped?: {
+        code: string;
+        reason: string;
+        fix: string;
+    };
 };
 export type QueueOptions = {
     /**
@@ -39,7 +63,11 @@ export type QueueOptions = {
 };
 export type JobOptions = {
     /**
-     * Jobs with the same key are stored in the order of their calls.
+     * Stores the job once within up to an hour. With `at`, it replaces the delayed job with this ID instead.
+     */
+    id?: string;
+    /**
+     * Jobs with the same key or ID are stored in the order of their calls.
      */
     key?: string | Uint8Array;
     /**
@@ -47,7 +75,7 @@ export type JobOptions = {
      */
     headers?: Record<string, HeaderValue> | Iterable<readonly [string, HeaderValue]>;
     /**
-     * The due time in a schedule: a date, or a delay such as "+1d".
+     * The due time: a date, or a delay such as "+1d". Without a key or ID, the job gets a random ID.
      */
     at?: Date | string;
 };
@@ -62,6 +90,17 @@ export type WaitOptions = {
     signal?: AbortSignal;
 };
 export type SendOptions = JobOptions & WaitOptions;
+export type Recurrence = {
+    /**
+     * Five fields, such as "0 6 * * mon-fri", or a name such as "@daily".
+     */
+    cron: string;
+    /**
+     * A time zone, such as "Europe/Berlin". The default is UTC.
+     */
+    zone?: string;
+};
+export type RepeatOptions = Recurrence & Pick<JobOptions, "headers"> & WaitOptions;
 export type WorkOptions = {
     /**
      * How many jobs run at once. The default is 1.
@@ -95,7 +134,7 @@ export declare class Queue<T = any> {
     constructor(url: string | string[], topic: string, options?: QueueOptions);
     /**
      * Stores a job, and resolves when it is fsynced. Concurrent calls share requests.
-     * A retry after a lost response can store the job twice.
+     * A retry after a lost response can store a job twice, unless it has an `id`.
      *
      * @param {T} value A string is sent as text, bytes as they are, and anything else as JSON.
      * @param {SendOptions} [options]
@@ -103,13 +142,23 @@ export declare class Queue<T = any> {
      */
     send(value: T, options?: SendOptions): Promise<Position>;
     /**
-     * Cancels the job with this key in a schedule.
+     * Registers a recurring job, or replaces the one with this ID. That neither loses nor adds a run, so
+     * every process can do it at each start.
      *
-     * @param {string | Uint8Array} key
+     * @param {string} id
+     * @param {T} value
+     * @param {RepeatOptions} options
+     * @returns {Promise<Position>}
+     */
+    repeat(id: string, value: T, options: RepeatOptions): Promise<Position>;
+    /**
+     * Cancels the delayed or recurring job with this ID or key, if there is one. A job that is due can still run.
+     *
+     * @param {string | Uint8Array} id
      * @param {WaitOptions} [options]
      * @returns {Promise<Position>}
      */
-    cancel(key: string | Uint8Array, options?: WaitOptions): Promise<Position>;
+    cancel(id: string | Uint8Array, options?: WaitOptions): Promise<Position>;
     /**
      * Counts a group's jobs in this topic. It retries for 5 s.
      *
@@ -149,14 +198,16 @@ export declare class Job<T = any> {
      *
      * @template T
      * @param {T} value
-     * @param {Pick<JobOptions, "key" | "headers"> & {attempt?: number}} [options]
+     * @param {Pick<JobOptions, "id" | "key" | "headers"> & {attempt?: number}} [options]
      * @returns {Job<T>}
      */
-    static of<T>(value: T, options?: Pick<JobOptions, "key" | "headers"> & {
+    static of<T>(value: T, options?: Pick<JobOptions, "id" | "key" | "headers"> & {
         attempt?: number;
     }): Job<T>;
     /** @param {WireJob} wire */
     constructor(wire: WireJob);
+    /** The ID that the job was sent with, or null. That of a delayed or recurring job is its `key` instead. */
+    get id(): string | null;
     /** When the job was sent or became due. */
     get timestamp(): Date;
     /** @returns {Record<string, string | Buffer | null>} */
@@ -202,7 +253,15 @@ export declare class QueueError extends Error {
 export type EncodedJob = {
     json: string;
     bytes: number;
-    key: string;
+    /**
+     * The broker stores each kind in another way, so a batch has only one.
+     */
+    kind: "immediate" | "delayed" | "recurring";
+    /**
+     * Its ID and its key. A schedule treats them alike.
+     */
+    names: string[];
+    id?: string;
 };
 export type Run = {
     job: Job;
@@ -245,6 +304,10 @@ export type Reply = {
      * Whether it is from minikafka, and not from a proxy.
      */
     isOwn?: boolean;
+    /**
+     * Whether it has the header with which minikafka marks its responses.
+     */
+    isMarked?: boolean;
     body?: any;
     retryAfterMs?: number;
     /**

@@ -1,12 +1,13 @@
 // A client for minikafka's job queues. It needs Node.js 26 and nothing else: install it, or copy this file.
 //
 //   const queue = new Queue("http://localhost:8080", "mails");
-//   await queue.send({ to: "ada" }, { key: "order-17" });
+//   await queue.send({ to: "ada" }, { id: "receipt-17" });
 //   await queue.work(async (job) => sendMail(job.json()), { concurrency: 64 });
 //
 // The manual is docs/develop/http.md, and the protocol is docs/reference/jobs-openapi.yaml.
 
 import { AsyncLocalStorage } from "node:async_hooks";
+import { randomUUID } from "node:crypto";
 import http from "node:http";
 import https from "node:https";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -16,8 +17,12 @@ import { getHeapStatistics } from "node:v8";
 // The broker's limits for one request.
 const MAX_JOBS = 500;
 const MAX_BYTES = 1024 * 1024;
+const MAX_ID_BYTES = 256;
 const MAX_ERROR_CHARS = 1024;
 const MAX_SNOOZE_MS = 24 * 3_600_000;
+
+/** Where the broker stores the ID of a job that is not delayed. */
+const ID_HEADER = "minikafka.id";
 
 /** A URL that has never responded is probably wrong, so it gets little time. */
 const FIRST_CONTACT_MS = 5_000;
@@ -36,9 +41,24 @@ const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** @typedef {string | Uint8Array | null} HeaderValue */
 
-/** @typedef {{partition: number, offset: number}} Position */
+/**
+ * @typedef {object} Position Where a job is stored.
+ * @property {number} partition
+ * @property {number} offset
+ * @property {string} [topic] The queue's schedule, if the job waits there.
+ * @property {string} [id] The job's ID. That of a delayed job can `cancel` it.
+ * @property {boolean} [duplicate] True if an earlier send, or an earlier try of this one, has stored this ID.
+ */
 
-/** @typedef {{waiting: number, running: number, retrying: number, failed: number}} Counts */
+/**
+ * @typedef {object} Counts A group's unfinished jobs in one topic.
+ * @property {number} waiting
+ * @property {number} running
+ * @property {number} retrying
+ * @property {number} failed
+ * @property {number} delayed The delayed and recurring jobs. Of many thousands, it can be a lower bound.
+ * @property {{code: string, reason: string, fix: string}} [stopped] Present while a limit keeps new jobs waiting.
+ */
 
 /**
  * @typedef {object} QueueOptions
@@ -53,9 +73,10 @@ const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /**
  * @typedef {object} JobOptions
- * @property {string | Uint8Array} [key] Jobs with the same key are stored in the order of their calls.
+ * @property {string} [id] Stores the job once within up to an hour. With `at`, it replaces the delayed job with this ID instead.
+ * @property {string | Uint8Array} [key] Jobs with the same key or ID are stored in the order of their calls.
  * @property {Record<string, HeaderValue> | Iterable<readonly [string, HeaderValue]>} [headers] An object, a Map or a Headers.
- * @property {Date | string} [at] The due time in a schedule: a date, or a delay such as "+1d".
+ * @property {Date | string} [at] The due time: a date, or a delay such as "+1d". Without a key or ID, the job gets a random ID.
  */
 
 /**
@@ -67,6 +88,14 @@ const MAX_TIMER_MS = 2 ** 31 - 1;
 /** @typedef {JobOptions & WaitOptions} SendOptions */
 
 /**
+ * @typedef {object} Recurrence
+ * @property {string} cron Five fields, such as "0 6 * * mon-fri", or a name such as "@daily".
+ * @property {string} [zone] A time zone, such as "Europe/Berlin". The default is UTC.
+ */
+
+/** @typedef {Recurrence & Pick<JobOptions, "headers"> & WaitOptions} RepeatOptions */
+
+/**
  * @typedef {object} WorkOptions
  * @property {number} [concurrency] How many jobs run at once. The default is 1.
  * @property {Duration} [timeout] When a job's signal aborts, and its attempt fails. The default is "30m", and Infinity turns it off.
@@ -76,10 +105,11 @@ const MAX_TIMER_MS = 2 ** 31 - 1;
 
 const OPTIONS = {
   Queue: ["user", "password", "token", "ca", "cert", "key", "onError"],
-  send: ["key", "headers", "at", "timeout", "signal"],
+  send: ["id", "key", "headers", "at", "timeout", "signal"],
+  repeat: ["cron", "zone", "headers", "timeout", "signal"],
   cancel: ["timeout", "signal"],
   work: ["concurrency", "timeout", "signal", "graceMs"],
-  "Job.of": ["key", "headers", "attempt"],
+  "Job.of": ["id", "key", "headers", "attempt"],
 };
 
 /** Our names for the options of other queues. */
@@ -87,6 +117,10 @@ const OUR_NAMES = new Map([
   ["delay", "'at'"],
   ["runAt", "'at'"],
   ["jobId", "'id'"],
+  ["cron", "the method 'repeat'"],
+  ["repeat", "the method 'repeat'"],
+  ["pattern", "'cron'"],
+  ["tz", "'zone'"],
   ["attempts", "the group's config share.delivery.count.limit"],
   ["backoff", "the group's config share.retry.backoff.ms"],
 ]);
@@ -115,7 +149,7 @@ export class Queue {
 
   /**
    * Stores a job, and resolves when it is fsynced. Concurrent calls share requests.
-   * A retry after a lost response can store the job twice.
+   * A retry after a lost response can store a job twice, unless it has an `id`.
    *
    * @param {T} value A string is sent as text, bytes as they are, and anything else as JSON.
    * @param {SendOptions} [options]
@@ -124,22 +158,44 @@ export class Queue {
   send(value, options = {}) {
     return this.#sender.add(options, () => {
       checkOptions("send", options);
-      return encodeJob(serialize(value), options);
+      const { key, headers, at } = options;
+      // The random ID lets a retry replace the job that a lost response has stored.
+      const id = options.id ?? (at != null && key == null ? randomUUID() : undefined);
+      return encodeJob(serialize(value), { id, key, headers, at });
     });
   }
 
   /**
-   * Cancels the job with this key in a schedule.
+   * Registers a recurring job, or replaces the one with this ID. That neither loses nor adds a run, so
+   * every process can do it at each start.
    *
-   * @param {string | Uint8Array} key
+   * @param {string} id
+   * @param {T} value
+   * @param {RepeatOptions} options
+   * @returns {Promise<Position>}
+   */
+  repeat(id, value, options) {
+    return this.#sender.add(options, () => {
+      checkOptions("repeat", options);
+      const { cron, zone, headers } = options;
+      if (id == null || cron == null) fail("repeat needs an ID and the option 'cron'");
+      return encodeJob(serialize(value), { id, headers, cron, zone });
+    });
+  }
+
+  /**
+   * Cancels the delayed or recurring job with this ID or key, if there is one. A job that is due can still run.
+   *
+   * @param {string | Uint8Array} id
    * @param {WaitOptions} [options]
    * @returns {Promise<Position>}
    */
-  cancel(key, options = {}) {
+  cancel(id, options = {}) {
     return this.#sender.add(options, () => {
       checkOptions("cancel", options);
-      // With `at`, an ordinary topic refuses the request instead of storing an empty job.
-      return encodeJob(null, { key: key ?? fail("cancel needs the job's key"), at: "now" });
+      if (typeof id !== "string" && !(id instanceof Uint8Array)) fail(`cancel needs the job's ID, not ${inspect(id)}`);
+      // A delayed job's ID is its key. With `at`, an ordinary topic refuses the request instead of storing an empty job.
+      return encodeJob(null, { key: id, at: "now" });
     });
   }
 
@@ -157,8 +213,8 @@ export class Queue {
     if (!Object.hasOwn(reply.body.topics, this.#topic)) {
       throw new QueueError(`Group '${group}' has not worked on topic '${this.#topic}'`);
     }
-    const { waiting, running, retrying, failed } = reply.body.topics[this.#topic];
-    return { waiting, running, retrying, failed };
+    const { waiting, running, retrying, failed, delayed = 0, stopped } = reply.body.topics[this.#topic];
+    return { waiting, running, retrying, failed, delayed, ...(stopped && { stopped }) };
   }
 
   /**
@@ -228,12 +284,13 @@ export class Job {
    *
    * @template T
    * @param {T} value
-   * @param {Pick<JobOptions, "key" | "headers"> & {attempt?: number}} [options]
+   * @param {Pick<JobOptions, "id" | "key" | "headers"> & {attempt?: number}} [options]
    * @returns {Job<T>}
    */
   static of(value, options = {}) {
     checkOptions("Job.of", options);
     const content = JSON.parse(encodeJob(serialize(value), options).json);
+    if (options.id != null) (content.headers ??= []).push({ key: ID_HEADER, value: options.id });
     return new Job({ ...content, partition: 0, offset: 0, attempt: options.attempt ?? 1, timestamp: Date.now() });
   }
 
@@ -245,6 +302,11 @@ export class Job {
     this.offset = wire.offset;
     /** 1 for the first attempt. */
     this.attempt = wire.attempt;
+  }
+
+  /** The ID that the job was sent with, or null. That of a delayed or recurring job is its `key` instead. */
+  get id() {
+    return this.#wire.headers?.findLast(({ key }) => key === ID_HEADER)?.value ?? null;
   }
 
   /** When the job was sent or became due. */
@@ -300,6 +362,11 @@ export class Snooze extends Error {
   }
 }
 
+/** Unlike `instanceof`, this also recognizes the errors of a program's other copy of this file. */
+const VERDICT = Symbol.for("minikafka.verdict");
+Object.defineProperty(Reject.prototype, VERDICT, { value: "reject" });
+Object.defineProperty(Snooze.prototype, VERDICT, { value: "snooze" });
+
 /** A refusal by the broker, or a failure to reach it. */
 export class QueueError extends Error {
   name = "QueueError";
@@ -317,7 +384,14 @@ export class QueueError extends Error {
 
 // Sending
 
-/** @typedef {{json: string, bytes: number, key: string}} EncodedJob */
+/**
+ * @typedef {object} EncodedJob
+ * @property {string} json
+ * @property {number} bytes
+ * @property {"immediate" | "delayed" | "recurring"} kind The broker stores each kind in another way, so a batch has only one.
+ * @property {string[]} names Its ID and its key. A schedule treats them alike.
+ * @property {string} [id]
+ */
 
 /** A job, and the caller that waits until it is stored. */
 class Send {
@@ -333,10 +407,12 @@ class Send {
    * @param {(position: Position) => void} resolve
    * @param {(error: unknown) => void} reject
    */
-  constructor({ json, bytes, key }, resolve, reject) {
+  constructor({ json, bytes, kind, names, id }, resolve, reject) {
     this.json = json;
     this.bytes = bytes;
-    this.key = key;
+    this.kind = kind;
+    this.names = names;
+    this.id = id;
     this.#resolve = resolve;
     this.#reject = reject;
   }
@@ -357,7 +433,7 @@ class Send {
   /** @param {Position} position */
   resolve(position) {
     this.#settle();
-    this.#resolve(position);
+    this.#resolve(this.id ? { ...position, id: this.id } : position);
   }
 
   /** @param {unknown} error */
@@ -375,7 +451,7 @@ class Send {
 /**
  * Sends jobs in batches: those that arrive while requests are in flight share the next one. Two
  * requests can be in flight, so that this process encodes while the broker writes. They never have
- * a key in common, so a retry cannot reorder a key's jobs.
+ * a key or ID in common, so a retry cannot overtake a later job or its own cancellation.
  */
 class Sender {
   /** What a waiting job costs beside its text. */
@@ -400,7 +476,7 @@ class Sender {
   /** @type {Send[]} */
   #waiting = [];
   /** @type {Set<string>} */
-  #keysInFlight = new Set();
+  #namesInFlight = new Set();
   /** @type {Set<Send[]>} */
   #batchesInFlight = new Set();
   #heldBytes = 0;
@@ -443,16 +519,29 @@ class Sender {
 
   #flush() {
     while (this.#batchesInFlight.size < 2) {
-      const batch = this.#waiting.splice(0, this.#countNextBatch());
+      const batch = this.#nextBatch();
       if (batch.length === 0) return;
       void this.#send(batch);
     }
   }
 
-  #countNextBatch() {
-    const count = this.#countFitting(this.#waiting);
-    const blocked = this.#waiting.findIndex((job, i) => i === count || this.#keysInFlight.has(job.key));
-    return blocked < 0 ? count : blocked;
+  /** Takes jobs of the first one's kind. They overtake other kinds, unless they have a name in common. */
+  #nextBatch() {
+    const fitting = this.#countFitting(this.#waiting);
+    const batch = [];
+    const overtaken = [];
+    const overtakenNames = new Set();
+    for (const job of this.#waiting.slice(0, fitting)) {
+      if (job.names.some((name) => this.#namesInFlight.has(name))) break;
+      if (job.kind === this.#waiting[0].kind && !job.names.some((name) => overtakenNames.has(name))) {
+        batch.push(job);
+      } else {
+        overtaken.push(job);
+        for (const name of job.names) overtakenNames.add(name);
+      }
+    }
+    this.#waiting.splice(0, batch.length + overtaken.length, ...overtaken);
+    return batch;
   }
 
   /**
@@ -475,17 +564,18 @@ class Sender {
   /** @param {Send[]} batch */
   async #send(batch) {
     this.#batchesInFlight.add(batch);
-    for (const { key } of batch) if (key) this.#keysInFlight.add(key);
+    for (const { names } of batch) for (const name of names) this.#namesInFlight.add(name);
     try {
       await this.#store(batch);
     } catch (error) {
-      // The waiting jobs would fail in the same way, each batch after its own retries.
-      const waiting = this.#waiting.splice(0);
-      for (const job of batch.concat(waiting)) job.reject(error);
-      this.#forget(waiting);
+      // The waiting jobs of this kind would fail in the same way, each batch after its own retries.
+      const { alike = [], others = [] } = Object.groupBy(this.#waiting, ({ kind }) => (kind === batch[0].kind ? "alike" : "others"));
+      this.#waiting = others;
+      for (const job of batch.concat(alike)) job.reject(error);
+      this.#forget(alike);
     }
     this.#forget(batch);
-    for (const { key } of batch) this.#keysInFlight.delete(key);
+    for (const { names } of batch) for (const name of names) this.#namesInFlight.delete(name);
     this.#batchesInFlight.delete(batch);
     this.#flushSoon();
   }
@@ -570,18 +660,44 @@ function checkJson(original) {
 
 /**
  * @param {string | Uint8Array | null} value
- * @param {JobOptions} options
+ * @param {JobOptions & Partial<Recurrence>} options
  * @returns {EncodedJob}
  */
-function encodeJob(value, { key, headers, at }) {
+function encodeJob(value, { id, key, headers, at, cron, zone }) {
+  const names = [];
   let json = `{${encodeField("value", value)}`;
-  if (key != null) json += `,${encodeField("key", key)}`;
+  if (id != null) {
+    json += `,${encodeId(id)}`;
+    names.push(id);
+  }
+  if (key != null) {
+    json += `,${encodeField("key", key)}`;
+    // Text and bytes can be the same key.
+    names.push(typeof key === "string" ? key : Buffer.from(key).toString());
+  }
   if (at != null) json += `,"at":${encodeTime(at)}`;
+  if (cron != null) json += `,${encodeText("cron", cron)}`;
+  if (zone != null) json += `,${encodeText("zone", zone)}`;
   if (headers != null) json += `,"headers":${encodeHeaders(headers)}`;
   json += "}";
-  // Text and bytes can be the same key.
-  const text = key instanceof Uint8Array ? Buffer.from(key).toString() : key;
-  return { json, bytes: Buffer.byteLength(json), key: text == null ? "" : `=${text}` };
+  const kind = cron != null ? "recurring" : at != null ? "delayed" : "immediate";
+  return { json, bytes: Buffer.byteLength(json), kind, names, id };
+}
+
+/** @param {string} id */
+function encodeId(id) {
+  const json = encodeText("id", id);
+  // UTF-8 turns all halves of surrogate pairs into one character, so different IDs would become equal.
+  const isValid = id !== "" && id.isWellFormed() && Buffer.byteLength(id) <= MAX_ID_BYTES;
+  return isValid ? json : fail(`id must have 1 to ${MAX_ID_BYTES} bytes of UTF-8`);
+}
+
+/**
+ * @param {string} name
+ * @param {string} text
+ */
+function encodeText(name, text) {
+  return typeof text === "string" ? encodeField(name, text) : fail(`${name} must be a string, not ${inspect(text)}`);
 }
 
 /** @param {Date | string} at The broker refuses text that has no zone. */
@@ -928,9 +1044,10 @@ class Worker {
    * @returns {Update}
    */
   #outcomeOf(run, error) {
-    if (error instanceof Snooze) return { action: "return", run, delayMs: error.delayMs };
+    const verdict = /** @type {any} */ (error)?.[VERDICT];
+    if (verdict === "snooze") return { action: "return", run, delayMs: /** @type {Snooze} */ (error).delayMs };
     this.#connection.report(error, run.job);
-    if (error instanceof Reject) return { action: "reject", run, error: describe(error) };
+    if (verdict === "reject") return { action: "reject", run, error: describe(error) };
     // A shutdown also ends child processes and connections, which is not the job's fault.
     return this.#state === "working" ? { action: "release", run, error: describe(error) } : { action: "return", run };
   }
@@ -944,7 +1061,7 @@ class Worker {
   }
 }
 
-const NO_GENERATOR = "A handler must not be or return a generator, because nothing would run it";
+const NO_GENERATOR = "A handler must not be or return a generator or a lazy map, because nothing would run it";
 
 /**
  * Waits for the work that a handler has returned, as with `mails.map(async …)`.
@@ -952,7 +1069,7 @@ const NO_GENERATOR = "A handler must not be or return a generator, because nothi
  * @param {unknown} result
  */
 async function completion(result) {
-  if (types.isGeneratorObject(result)) fail(NO_GENERATOR);
+  if (types.isGeneratorObject(result) || kindOf(result) === "Iterator Helper") fail(NO_GENERATOR);
   if (!Array.isArray(result)) return;
   // A retry must not overlap the promises that are still pending after one has failed.
   const outcomes = await Promise.allSettled(result.filter((item) => typeof item?.then === "function"));
@@ -973,8 +1090,14 @@ function encodeUpdates(updates) {
 /** @param {unknown} error Anything can be thrown, even a value whose conversion to text throws. */
 function describe(error) {
   try {
-    const text = error instanceof Error || typeof error === "string" ? String(error) : inspect(error);
-    return text.slice(0, MAX_ERROR_CHARS).toWellFormed();
+    // The reason of "fetch failed" or of an AggregateError is in the errors that it wraps.
+    const chain = new Set([error]);
+    for (const link of chain) {
+      const inner = link instanceof AggregateError ? link.errors[0] : link instanceof Error ? link.cause : undefined;
+      if (inner != null && chain.size < 5) chain.add(inner);
+    }
+    const texts = [...chain].map((link) => (link instanceof Error || typeof link === "string" ? String(link) : inspect(link)));
+    return texts.join(", caused by ").slice(0, MAX_ERROR_CHARS).toWellFormed();
   } catch {
     return "An error that cannot be printed";
   }
@@ -1019,6 +1142,7 @@ class Shutdown {
  * @property {string} origin
  * @property {number} status 0 if there was no valid response.
  * @property {boolean} [isOwn] Whether it is from minikafka, and not from a proxy.
+ * @property {boolean} [isMarked] Whether it has the header with which minikafka marks its responses.
  * @property {any} [body]
  * @property {number} [retryAfterMs]
  * @property {any} [cause] Why there was no valid response.
@@ -1028,6 +1152,10 @@ class Shutdown {
 class Connection {
   /** @type {Map<string, "proxy" | "minikafka">} What has responded at each URL, to any queue of this process. */
   static #responders = new Map();
+  /** @type {Set<string>} The URLs whose responses have been marked. Elsewhere, a proxy may drop the mark. */
+  static #marking = new Set();
+  /** @type {Map<string, http.Agent>} Queues share connections, because some programs create a queue for each send. */
+  static #agents = new Map();
 
   #brokers;
   #current = 0;
@@ -1052,6 +1180,8 @@ class Connection {
       const prefix = url.pathname.replace(/\/+$/, "");
       const transport = url.protocol === "https:" ? https : http;
       const login = user ? `${user}:${password}` : url.username && decodeURIComponent(`${url.username}:${url.password}`);
+      const agentName = [url.protocol, ca, cert, key].join("|");
+      const newAgent = () => new transport.Agent({ keepAlive: true, timeout: SILENCE_MS, ca, cert, key });
       return {
         origin: url.origin,
         prefix,
@@ -1060,7 +1190,7 @@ class Connection {
         port: url.port,
         basic: login && `Basic ${Buffer.from(login).toString("base64")}`,
         transport,
-        agent: new transport.Agent({ keepAlive: true, timeout: SILENCE_MS, ca, cert, key }),
+        agent: Connection.#agents.getOrInsertComputed(agentName, newAgent),
       };
     });
     this.#token = token;
@@ -1100,6 +1230,9 @@ class Connection {
       if (token || basic) headers.authorization = token ? `Bearer ${token.trim()}` : basic;
       const method = json ? "POST" : "GET";
       reply = await roundTrip(transport, { method, host, port, path: prefix + path, headers, agent }, json, origin);
+      // A gateway's error can have the same body as the broker's.
+      if (reply.isMarked) Connection.#marking.add(url);
+      else if (reply.status !== 200 && Connection.#marking.has(url)) reply.isOwn = false;
       if (reply.isOwn || !Connection.#responders.has(url)) Connection.#responders.set(url, reply.isOwn ? "minikafka" : "proxy");
     } catch (cause) {
       reply = { origin, status: 0, cause };
@@ -1127,8 +1260,9 @@ function roundTrip(transport, options, json, origin) {
         const status = response.statusCode ?? 0;
         const body = parseJson((chunks.length === 1 ? chunks[0] : Buffer.concat(chunks)).toString());
         const isOwn = status === 200 ? Boolean(json ? Array.isArray(body?.jobs) : body?.topics) : typeof body?.message === "string";
+        const isMarked = "minikafka-api" in response.headers;
         if (status === 200 && !isOwn) reject(new Error("The response is not from minikafka"));
-        else resolve({ origin, status, isOwn, body, retryAfterMs: 1000 * Number(response.headers["retry-after"]) });
+        else resolve({ origin, status, isOwn, isMarked, body, retryAfterMs: 1000 * Number(response.headers["retry-after"]) });
       });
     });
     // The agent's own timeout shrinks to a proxy's Keep-Alive hint.
@@ -1212,7 +1346,9 @@ function isTooLarge({ status, isOwn }) {
 /** @param {Reply} reply */
 function errorOf({ origin, status, body, cause }) {
   if (status === 0) return new QueueError(`${origin}: ${cause?.message || cause?.code || cause}`, { cause });
-  return new QueueError(`${body?.message ?? http.STATUS_CODES[status] ?? "Error"} (${status} from ${origin})`, { status });
+  // The caller has sent a job, and knows nothing of its batch.
+  const message = String(body?.message ?? http.STATUS_CODES[status] ?? "Error").replace(/^jobs\[0\]: /, "");
+  return new QueueError(`${message} (${status} from ${origin})`, { status });
 }
 
 /**

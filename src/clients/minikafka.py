@@ -1,7 +1,7 @@
 """A client for minikafka's job queues. It needs Python 3.11 or later and nothing else: install it, or copy this file.
 
     queue = Queue("http://localhost:8080", "mails")
-    queue.send({"to": "ada"}, key="order-17")
+    queue.send({"to": "ada"}, id="receipt-17")
     queue.work(lambda job: send_mail(job.json()), concurrency=64)
 
 The manual is docs/develop/http.md, and the protocol is docs/reference/jobs-openapi.yaml.
@@ -15,6 +15,7 @@ import base64
 import builtins
 import contextlib
 import contextvars
+import faulthandler
 import http.client
 import inspect
 import json
@@ -26,8 +27,10 @@ import random
 import re
 import signal
 import ssl
+import sys
 import threading
 import time
+import uuid
 import weakref
 from collections import deque
 from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping, Sequence
@@ -35,7 +38,8 @@ from concurrent.futures import Future
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from functools import cache, partial
-from typing import Any, ClassVar, Literal, NamedTuple, TypeAlias, TypedDict, Unpack, overload
+from multiprocessing.pool import ApplyResult, IMapIterator
+from typing import Any, ClassVar, Literal, NamedTuple, NotRequired, TypeAlias, TypedDict, Unpack, overload
 from urllib.parse import SplitResult, quote, unquote, urlsplit
 
 __all__ = [
@@ -49,6 +53,7 @@ __all__ = [
     "QueueError",
     "QueueOptions",
     "Reject",
+    "RepeatOptions",
     "Snooze",
     "WorkOptions",
 ]
@@ -56,8 +61,12 @@ __all__ = [
 # The broker's limits for one request.
 _MAX_JOBS = 500
 _MAX_BYTES = 1024 * 1024
+_MAX_ID_BYTES = 256
 _MAX_ERROR_CHARS = 1024
 _MAX_SNOOZE_S = 24 * 3600
+
+# Where the broker stores the ID of a job that is not delayed.
+_ID_HEADER = "minikafka.id"
 
 # A URL that has never responded is probably wrong, so it gets little time.
 _FIRST_CONTACT_S = 5
@@ -77,11 +86,23 @@ Duration: TypeAlias = float | timedelta | str
 """Seconds, a timedelta, or text such as "30s" and "1h30m"."""
 
 
-class Position(NamedTuple):
-    """Where a job is stored."""
-
+class _Offset(NamedTuple):
     partition: int
     offset: int
+
+
+class Position(_Offset):
+    """Where a job is stored. It unpacks as `partition, offset`."""
+
+    topic: str | None = None
+    """The queue's schedule, if the job waits there."""
+    id: str | None = None
+    """The job's ID. That of a delayed job can `cancel` it."""
+    duplicate: bool = False
+    """True if an earlier send, or an earlier try of this one, has stored this ID."""
+
+    def __repr__(self) -> str:
+        return f"Position({', '.join(f'{name}={value!r}' for name, value in (self._asdict() | vars(self)).items())})"
 
 
 class Counts(NamedTuple):
@@ -91,6 +112,10 @@ class Counts(NamedTuple):
     running: int
     retrying: int
     failed: int
+    delayed: int = 0
+    """The delayed and recurring jobs. Of many thousands, it can be a lower bound."""
+    stopped: Mapping[str, str] | None = None
+    """The "code", "reason" and "fix" of a limit that keeps new jobs waiting."""
 
 
 class QueueOptions(TypedDict, total=False):
@@ -110,11 +135,21 @@ class QueueOptions(TypedDict, total=False):
 
 
 class JobOptions(TypedDict, total=False):
+    id: str | None
+    """Stores the job once within up to an hour. With `at`, it replaces the delayed job with this ID instead."""
     key: str | bytes | None
-    """Jobs with the same key are stored in the order of their calls."""
+    """Jobs with the same key or ID are stored in the order of their calls."""
     headers: Mapping[str, str | bytes | None] | None
     at: datetime | timedelta | str | None
-    """The due time in a schedule: a date with a zone, or a delay such as "+1d"."""
+    """The due time: a date with a zone, or a delay such as "+1d". Without a key or ID, the job gets a random ID."""
+
+
+class RepeatOptions(TypedDict):
+    cron: str
+    """Five fields, such as "0 6 * * mon-fri", or a name such as "@daily"."""
+    zone: NotRequired[str | None]
+    """A time zone, such as "Europe/Berlin". The default is UTC."""
+    headers: NotRequired[Mapping[str, str | bytes | None] | None]
 
 
 class WorkOptions(TypedDict, total=False):
@@ -132,6 +167,7 @@ _OPTIONS = {
     "Queue": [*QueueOptions.__annotations__],
     "send": [*JobOptions.__annotations__, "timeout"],
     "submit": [*JobOptions.__annotations__],
+    "repeat": [*RepeatOptions.__annotations__, "timeout"],
     "work": [*WorkOptions.__annotations__],
 }
 
@@ -140,6 +176,8 @@ _OUR_NAMES = {
     **dict.fromkeys(("delay", "run_at", "eta", "countdown"), "'at'"),
     **dict.fromkeys(("job_id", "task_id"), "'id'"),
     **dict.fromkeys(("attempts", "max_retries"), "the group's config share.delivery.count.limit"),
+    **dict.fromkeys(("cron", "repeat"), "the method 'repeat'"),
+    **dict.fromkeys(("tz", "timezone"), "'zone'"),
     "backoff": "the group's config share.retry.backoff.ms",
 }
 
@@ -167,7 +205,7 @@ class _BaseQueue:
             time.sleep(retries.pause_after(reply))
         if (counts := reply.body["topics"].get(self._topic)) is None:
             raise QueueError(f"Group '{group}' has not worked on topic '{self._topic}'")
-        return Counts._make(counts[state] for state in Counts._fields)
+        return Counts(**{name: counts[name] for name in Counts._fields if name in counts})
 
     def _worker(self, group: Any, handler: Any, options: WorkOptions, loop: _Loop | None) -> _Worker:
         _check_options("work", options)
@@ -182,26 +220,36 @@ class Queue(_BaseQueue):
     """A topic of jobs. Threads can share it, and it needs no closing."""
 
     def send(self, value: object, *, timeout: Duration | None = None, **options: Unpack[JobOptions]) -> Position:
-        """Stores a job, and returns when it is fsynced. A retry after a lost response can store it twice.
+        """Stores a job, and returns when it is fsynced.
+
+        A retry after a lost response can store a job twice, unless it has an `id`.
 
         Args:
             value: A string is sent as text, bytes as they are, and anything else as JSON.
             timeout: Ends the wait and the retries. A request in flight can still store the job.
         """
-        _check_options("send", options)
-        return self._sender.send(_encode_job(_serialize(value), options), timeout)
+        return self._sender.send(_encode_send("send", value, options), timeout)
 
     def submit(self, value: object, **options: Unpack[JobOptions]) -> Future[Position]:
         """Starts a `send`, so that one thread can fill a request. Blocks while 32 MiB of jobs are unsent.
 
-        The future tells whether the job was stored. A failure also goes to `on_error`.
+        The future tells whether the job was stored. A failure also goes to `on_error`. If nothing reads it
+        from the future, the process's exit status will be 120.
         """
-        _check_options("submit", options)
-        return self._sender.submit(_encode_job(_serialize(value), options))
+        return self._sender.submit(_encode_send("submit", value, options))
 
-    def cancel(self, key: str | bytes, *, timeout: Duration | None = None) -> Position:
-        """Cancels the job with this key in a schedule."""
-        return self._sender.send(_encode_cancellation(key), timeout)
+    def repeat(
+        self, id: str, value: object, *, timeout: Duration | None = None, **options: Unpack[RepeatOptions]
+    ) -> Position:
+        """Registers a recurring job, or replaces the one with this ID.
+
+        That neither loses nor adds a run, so every process can do it at each start.
+        """
+        return self._sender.send(_encode_repetition(id, value, options), timeout)
+
+    def cancel(self, id: str | bytes, *, timeout: Duration | None = None) -> Position:
+        """Cancels the delayed or recurring job with this ID or key, if there is one. A due job can still run."""
+        return self._sender.send(_encode_cancellation(id), timeout)
 
     def counts(self, group: str | None = None) -> Counts:
         """Counts the jobs of a group, by default the one with the topic's name. It retries for 5 s."""
@@ -212,7 +260,9 @@ class Queue(_BaseQueue):
     @overload
     def work(self, group: str, handler: Callable[[Job], object], **options: Unpack[WorkOptions]) -> None: ...
     def work(self, group: Any = None, handler: Any = None, **options: Unpack[WorkOptions]) -> None:
-        """Runs jobs until `stop` is set, or until SIGTERM or SIGINT while any worker runs in the main thread.
+        """Runs jobs until `stop` is set, or until SIGTERM or SIGINT.
+
+        If no worker runs in the main thread, it sees only SIGTERM, and only if the application does not handle that.
 
         A job is done when its handler returns, and the futures and awaitables that it returned are done. If the
         handler raises an exception, the job is retried later, unless the exception is a `Reject` or a `Snooze`.
@@ -235,12 +285,17 @@ class AsyncQueue(_BaseQueue):
 
     async def send(self, value: object, *, timeout: Duration | None = None, **options: Unpack[JobOptions]) -> Position:
         """As `Queue.send`. Concurrent calls share requests, and a cancellation acts as a timeout does."""
-        _check_options("send", options)
-        return await self._sender.send_async(_encode_job(_serialize(value), options), timeout)
+        return await self._sender.send_async(_encode_send("send", value, options), timeout)
 
-    async def cancel(self, key: str | bytes, *, timeout: Duration | None = None) -> Position:
+    async def repeat(
+        self, id: str, value: object, *, timeout: Duration | None = None, **options: Unpack[RepeatOptions]
+    ) -> Position:
+        """As `Queue.repeat`."""
+        return await self._sender.send_async(_encode_repetition(id, value, options), timeout)
+
+    async def cancel(self, id: str | bytes, *, timeout: Duration | None = None) -> Position:
         """As `Queue.cancel`."""
-        return await self._sender.send_async(_encode_cancellation(key), timeout)
+        return await self._sender.send_async(_encode_cancellation(id), timeout)
 
     async def counts(self, group: str | None = None) -> Counts:
         """As `Queue.counts`."""
@@ -285,13 +340,22 @@ class Job:
         cls,
         value: object,
         *,
+        id: str | None = None,
         key: str | builtins.bytes | None = None,
         headers: Mapping[str, str | builtins.bytes | None] | None = None,
         attempt: int = 1,
     ) -> Job:
         """Builds a job for a handler's unit test."""
-        content = json.loads(_encode_job(_serialize(value), {"key": key, "headers": headers}))
+        content = json.loads(_encode_job(_serialize(value), {"id": id, "key": key, "headers": headers}).json)
+        if id is not None:
+            content.setdefault("headers", []).append({"key": _ID_HEADER, "value": id})
         return cls(content | {"partition": 0, "offset": 0, "attempt": attempt, "timestamp": time.time() * 1000})
+
+    @property
+    def id(self) -> str | None:
+        """The ID that the job was sent with. That of a delayed or recurring job is its `key` instead."""
+        header = self.headers.get(_ID_HEADER)
+        return header if isinstance(header, str) else None
 
     @property
     def timestamp(self) -> datetime:
@@ -346,17 +410,54 @@ _AsyncHandler: TypeAlias = Callable[[Job], Awaitable[object]]
 _SEND_TIMED_OUT = "The send has timed out; the job may still be stored"
 
 
+class _Submission(Future[Position]):
+    """The result of `submit`, whose failure changes the process's exit status unless something reads it."""
+
+    def set_exception(self, exception: BaseException | None) -> None:
+        _shutdown.unread_failures.add(self)
+        super().set_exception(exception)
+
+    def exception(self, timeout: float | None = None) -> BaseException | None:
+        if (error := super().exception(timeout)) is not None:
+            _shutdown.unread_failures.discard(self)
+        return error
+
+    def result(self, timeout: float | None = None) -> Position:
+        try:
+            return super().result(timeout)
+        except Exception:
+            _shutdown.unread_failures.discard(self)
+            raise
+
+
 @dataclass(slots=True)
 class _Send:
     json: bytes
+    # The broker stores each kind in another way, so a batch has only one.
+    kind: Literal["immediate", "delayed", "recurring"]
+    id: str | None
+    key: str | bytes | None
     # A submitter may never read the result, and a caller that has gone wants no retries.
-    caller: Literal["waits", "submitted", "gone"]
-    result: Future[Position] = field(default_factory=Future)
+    caller: Literal["waits", "submitted", "gone"] = "waits"
+    result: Future[Position] = field(init=False)
 
     @property
     def cost(self) -> int:
         """The memory that the job takes while it waits."""
         return len(self.json) + 1500
+
+    @property
+    def names(self) -> set[bytes]:
+        """Its ID and its key. A schedule treats them alike."""
+        return {name.encode() if isinstance(name, str) else name for name in (self.id, self.key) if name is not None}
+
+    def resolve(self, wire: Mapping[str, Any]) -> None:
+        position = Position(wire["partition"], wire["offset"])
+        if "topic" in wire:
+            position.topic = wire["topic"]
+        if id := wire.get("id", self.id):
+            position.id, position.duplicate = id, wire.get("duplicate", False)
+        self.result.set_result(position)
 
 
 class _Sender:
@@ -383,13 +484,13 @@ class _Sender:
         self._held_bytes = 0
         self._thread: threading.Thread | None = None
 
-    def submit(self, encoded: bytes) -> Future[Position]:
-        return self._add(_Send(encoded, "submitted"), self._wait_for_space).result
+    def submit(self, job: _Send) -> Future[Position]:
+        job.caller = "submitted"
+        return self._add(job, self._wait_for_space).result
 
-    def send(self, encoded: bytes, timeout: Duration | None) -> Position:
+    def send(self, job: _Send, timeout: Duration | None) -> Position:
         seconds = _timeout_seconds(timeout)
         started = time.monotonic()
-        job = _Send(encoded, "waits")
         try:
             self._add(job, partial(self._wait_for_space, seconds))
             return job.result.result(seconds and started + seconds - time.monotonic())
@@ -398,9 +499,8 @@ class _Sender:
         finally:
             job.caller = "gone"
 
-    async def send_async(self, encoded: bytes, timeout: Duration | None) -> Position:
+    async def send_async(self, job: _Send, timeout: Duration | None) -> Position:
         self._connection.loop = asyncio.get_running_loop()
-        job = _Send(encoded, "waits")
         try:
             async with asyncio.timeout(_timeout_seconds(timeout)):
                 # Waiting for space would save nothing, because each caller holds its job meanwhile.
@@ -411,6 +511,7 @@ class _Sender:
             job.caller = "gone"
 
     def _add(self, job: _Send, when_full: Callable[[], None]) -> _Send:
+        job.result = _Submission() if job.caller == "submitted" else Future()
         job.result.set_running_or_notify_cancel()
         with self._has_space:
             if self._held_bytes > self._MAX_HELD_BYTES:
@@ -444,21 +545,34 @@ class _Sender:
             try:
                 self._store(batch)
             except Exception as error:
-                # The waiting jobs would fail in the same way, each batch after its own retries.
+                # The waiting jobs of this kind would fail in the same way, each batch after its own retries.
                 with self._has_space:
-                    batch += self._waiting
-                    self._waiting.clear()
+                    batch += [job for job in self._waiting if job.kind == batch[0].kind]
+                    self._waiting = deque(job for job in self._waiting if job.kind != batch[0].kind)
                 self._fail([job for job in batch if not job.result.done()], error)
             with self._has_space:
                 self._held_bytes -= sum(job.cost for job in batch)
                 self._has_space.notify_all()
 
     def _next_batch(self) -> list[_Send]:
+        """Takes jobs of the first one's kind. They overtake other kinds, unless they have a name in common."""
         with self._has_space:
             if not self._waiting:
                 self._thread = None
                 return []
-            return [self._waiting.popleft() for _ in range(self._count_fitting(self._waiting))]
+            kind = self._waiting[0].kind
+            batch: list[_Send] = []
+            overtaken: list[_Send] = []
+            overtaken_names: set[bytes] = set()
+            for _ in range(self._count_fitting(self._waiting)):
+                job = self._waiting.popleft()
+                if job.kind == kind and not (overtaken and job.names & overtaken_names):
+                    batch.append(job)
+                else:
+                    overtaken.append(job)
+                    overtaken_names |= job.names
+            self._waiting.extendleft(reversed(overtaken))
+            return batch
 
     def _count_fitting(self, jobs: Iterable[_Send]) -> int:
         """Returns how many of the first jobs fit into one request."""
@@ -483,7 +597,7 @@ class _Sender:
             # A 503 can have stored the jobs of some partitions.
             for job, result in zip(jobs, reply.body.get("jobs", ()), strict=False):
                 if "offset" in result:
-                    job.result.set_result(Position(result["partition"], result["offset"]))
+                    job.resolve(result)
             jobs = [job for job in jobs if not job.result.done()]
             if not jobs:
                 return
@@ -514,23 +628,59 @@ def _serialize(value: object) -> str | bytes:
     return value if isinstance(value, str) else _to_json(value)
 
 
-def _encode_job(value: str | bytes | None, options: JobOptions) -> bytes:
+def _encode_send(call: str, value: object, options: JobOptions) -> _Send:
+    _check_options(call, options)
+    if options.get("at") is not None and options.get("key") is None and options.get("id") is None:
+        # The random ID lets a retry replace the job that a lost response has stored.
+        options["id"] = str(uuid.uuid4())
+    return _encode_job(_serialize(value), options)
+
+
+def _encode_repetition(id: str, value: object, options: RepeatOptions) -> _Send:
+    _check_options("repeat", options)
+    if id is None or options.get("cron") is None:
+        raise TypeError("repeat needs an ID and the option 'cron'")
+    return _encode_job(_serialize(value), {"id": id, **options})
+
+
+def _encode_cancellation(id: str | bytes) -> _Send:
+    if not isinstance(id, str | bytes):
+        raise TypeError(f"cancel needs the job's ID, not {id!r}")
+    # A delayed job's ID is its key. With `at`, an ordinary topic refuses the request instead of storing an empty job.
+    return _encode_job(None, {"key": id, "at": "now"})
+
+
+def _encode_job(value: str | bytes | None, options: Mapping[str, Any]) -> _Send:
     fields = [_encode_field("value", value)]
+    if (id := options.get("id")) is not None:
+        fields.append(_encode_id(id))
     if (key := options.get("key")) is not None:
         fields.append(_encode_field("key", key))
     if (at := options.get("at")) is not None:
         fields.append(f'"at":{_encode_time(at)}')
+    if (cron := options.get("cron")) is not None:
+        fields.append(_encode_text("cron", cron))
+    if (zone := options.get("zone")) is not None:
+        fields.append(_encode_text("zone", zone))
     if headers := options.get("headers"):
         pairs = (f"{{{_encode_field('key', k)},{_encode_field('value', v)}}}" for k, v in headers.items())
         fields.append(f'"headers":[{",".join(pairs)}]')
-    return f"{{{','.join(fields)}}}".encode()
+    encoded = f"{{{','.join(fields)}}}".encode()
+    return _Send(encoded, "recurring" if cron is not None else "delayed" if at is not None else "immediate", id, key)
 
 
-def _encode_cancellation(key: str | bytes) -> bytes:
-    if key is None:
-        raise TypeError("cancel needs the job's key")
-    # With `at`, an ordinary topic refuses the request instead of storing an empty job.
-    return _encode_job(None, {"key": key, "at": "now"})
+def _encode_id(id: str) -> str:
+    encoded = _encode_text("id", id)
+    with contextlib.suppress(UnicodeEncodeError):
+        if 0 < len(id.encode()) <= _MAX_ID_BYTES:
+            return encoded
+    raise ValueError(f"id must have 1 to {_MAX_ID_BYTES} bytes of UTF-8")
+
+
+def _encode_text(name: str, text: str) -> str:
+    if not isinstance(text, str):
+        raise TypeError(f"{name} must be a string, not {text!r}")
+    return _encode_field(name, text)
 
 
 def _encode_time(at: datetime | timedelta | str) -> str:
@@ -578,9 +728,9 @@ class _Run:
 
     def abort(self) -> None:
         self.job.lost = True
-        if self.task:
+        if task := self.task:
             with contextlib.suppress(RuntimeError):  # The application has closed its loop.
-                self.task.get_loop().call_soon_threadsafe(self.task.cancel)
+                task.get_loop().call_soon_threadsafe(task.cancel)
 
 
 class _Update(NamedTuple):
@@ -810,6 +960,9 @@ class _Worker:
             self._finish(_Update("accept", run))
 
     def _outcome_of(self, run: _Run, error: BaseException) -> _Update:
+        # A TaskGroup wraps the exceptions of its tasks.
+        if isinstance(error, BaseExceptionGroup) and error.split((Reject, Snooze))[1] is None:
+            return self._outcome_of(run, error.exceptions[0])
         if isinstance(error, Snooze):
             return _Update("return", run, delay=error.seconds)
         self._connection.report(error, run.job)
@@ -840,13 +993,19 @@ def _encode_updates(updates: list[_Update]) -> bytes:
 
 
 def _describe(error: BaseException) -> str:
+    """The reason of an ExceptionGroup or of `raise ... from` is in the exceptions that it wraps."""
     try:
-        return f"{type(error).__name__}: {error}"[:_MAX_ERROR_CHARS]
+        texts: list[str] = []
+        link: BaseException | None = error
+        while link is not None and len(texts) < 5:
+            texts.append(f"{type(link).__name__}: {link}")
+            link = link.exceptions[0] if isinstance(link, BaseExceptionGroup) else link.__cause__
+        return ", caused by ".join(texts)[:_MAX_ERROR_CHARS]
     except Exception:
         return "An error that cannot be printed"
 
 
-_NO_GENERATOR = "A handler must not be or return a generator, because nothing would run it"
+_NO_GENERATOR = "A handler must not be or return a generator or a lazy map, because nothing would run it"
 
 
 class _Handler:
@@ -893,17 +1052,19 @@ class _Handler:
                 await _completion(call())
             except BaseException as error:
                 return error
+            finally:
+                run.task = None  # A cycle through the error would keep the handler's variables in memory.
             return None
 
         return asyncio.run_coroutine_threadsafe(complete(), self._loop or _shared_loop())
 
 
-def _unfinished_work(result: object) -> list[Future[Any] | Awaitable[Any]]:
-    """Returns the futures and awaitables that a handler has returned, alone or in a collection."""
-    if inspect.isgenerator(result) or inspect.isasyncgen(result):
+def _unfinished_work(result: object) -> list[Any]:
+    """Returns the futures, awaitables and results of pools that a handler has returned, alone or in a collection."""
+    if inspect.isgenerator(result) or inspect.isasyncgen(result) or isinstance(result, map):
         raise TypeError(_NO_GENERATOR)
     items = result if isinstance(result, list | tuple | set) else (result,)
-    return [item for item in items if isinstance(item, Future | Awaitable)]
+    return [item for item in items if isinstance(item, (Future, Awaitable, ApplyResult, IMapIterator))]
 
 
 async def _completion(result: object) -> None:
@@ -916,12 +1077,30 @@ async def _completion(result: object) -> None:
                 with contextlib.suppress(asyncio.CancelledError):
                     await asyncio.wait([waiter])
             await _completion(waiter.result())
+        case [ApplyResult() as pending]:
+            await _completion(_in_new_thread(pending.get))
+        case [IMapIterator() as results]:
+            await _completion(_in_new_thread(partial(_exhaust, results)))
         case [Awaitable() as awaitable]:
             await _completion(await awaitable)
         case [_, *_] as several:
             for outcome in await asyncio.gather(*map(_completion, several), return_exceptions=True):
                 if outcome is not None:
                     raise outcome
+
+
+def _exhaust(results: Iterator[object]) -> None:
+    """A pool's iterator continues after a failure, so this raises the first one only at the end."""
+    failure = None
+    while True:
+        try:
+            next(results)
+        except StopIteration:
+            break
+        except Exception as error:
+            failure = failure or error
+    if failure:
+        raise failure
 
 
 _shared_loops: dict[int, _Loop] = {}
@@ -944,7 +1123,7 @@ def _shared_loop() -> _Loop:
     return _shared_loops[os.getpid()]
 
 
-def _in_new_thread(task: Callable[[], None]) -> Future[None]:
+def _in_new_thread(task: Callable[[], object]) -> Future[None]:
     """Unlike an executor's thread, this one does not keep the process alive."""
     result: Future[None] = Future()
     result.set_running_or_notify_cancel()
@@ -1011,11 +1190,95 @@ class _Threads:
             self._callbacks.put((partial(callback, task()), 1))
 
 
+class _ThreadSigterm:
+    """Lets workers in other threads than the main one settle their jobs, where SIGTERM would end the process.
+
+    Only the main thread can set a signal's handler, but any thread can let `faulthandler` report it to a pipe.
+    """
+
+    def __init__(self) -> None:
+        self._pipe: tuple[int, int] | None = None
+        self._has_arrived = False
+        self._read_at = 0.0
+
+    def watch(self) -> None:
+        if self._has_arrived or not self._is_unhandled():
+            return
+        if not self._pipe:
+            self._pipe = os.pipe()
+            for end in self._pipe:
+                os.set_blocking(end, False)
+        # The main thread may have set a handler meanwhile, or have replaced an earlier registration.
+        if self.unwatch():
+            faulthandler.register(signal.SIGTERM, self._pipe[1], all_threads=False)
+
+    def unwatch(self) -> bool:
+        """Restores the default, unless the application has set a handler. Returns whether it did."""
+        if not self._pipe or not self._is_unhandled():
+            return False
+        faulthandler.unregister(signal.SIGTERM)
+        return True
+
+    def has_arrived(self, *, at_once: bool = False) -> bool:
+        if self._pipe and (at_once or time.monotonic() > self._read_at):
+            self._read_at = time.monotonic() + 0.05
+            with contextlib.suppress(BlockingIOError):
+                os.read(self._pipe[0], 1)
+                self._has_arrived = True
+        return self._has_arrived
+
+    def close(self) -> None:
+        self.unwatch()
+        for end in self._pipe or ():
+            os.close(end)
+
+    @staticmethod
+    def _is_unhandled() -> bool:
+        return hasattr(faulthandler, "register") and signal.getsignal(signal.SIGTERM) is signal.SIG_DFL
+
+
+class _UnreadFailures:
+    """Counts the failed submits whose futures nothing has read, without keeping those in memory."""
+
+    def __init__(self) -> None:
+        self.count = 0
+        self._lock = threading.Lock()
+        self._readable: weakref.WeakSet[_Submission] = weakref.WeakSet()
+
+    def add(self, failed: _Submission) -> None:
+        with self._lock:
+            self._readable.add(failed)
+            self.count += 1
+
+    def discard(self, failed: _Submission) -> None:
+        with self._lock:
+            self.count -= failed in self._readable
+            self._readable.discard(failed)
+
+
+class _FailingStderr:
+    """Makes the exit status 120, as Python does when it cannot flush its output at the end.
+
+    The only other way, `os._exit`, would skip the application's exit handlers and lose its unflushed files.
+    """
+
+    def __init__(self, stream: Any) -> None:
+        self._stream = stream
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._stream, name)
+
+    def flush(self) -> None:
+        self._stream.flush()
+        if sys.is_finalizing():
+            raise OSError("Some jobs may not be stored")
+
+
 class _Shutdown:
     """Stops all of the process's workers at SIGTERM, at SIGINT, and at its exit.
 
     Only the main thread can handle signals, so they are intercepted while it runs a worker. When all
-    workers have stopped, the application's own handler gets the signal.
+    workers have stopped, the application's own handler gets the signal. Otherwise `_ThreadSigterm` watches.
     """
 
     _SIGNALS = (signal.SIGTERM, signal.SIGINT)
@@ -1030,20 +1293,40 @@ class _Shutdown:
         self._workers_in_main_thread = 0
         self._received: int | None = None
         self._is_exiting = False
+        self._lock = threading.Lock()  # Keeps the watch in step with the workers.
+        self._sigterm = _ThreadSigterm()
+        self.unread_failures = _UnreadFailures()
 
     def run(self, worker: _Worker) -> None:
-        self._workers.add(worker)
+        with self._lock:
+            self._workers.add(worker)
+            self._sigterm.watch()
         try:
-            worker.run(lambda: self._received is not None or self._is_exiting)
+            worker.run(lambda: self._received is not None or self._is_exiting or self._sigterm.has_arrived())
         finally:
-            self._workers.discard(worker)
+            with self._lock:
+                self._workers.discard(worker)
+                must_end = not self._workers and self._sigterm.unwatch() and self._sigterm.has_arrived(at_once=True)
+            if must_end:
+                with contextlib.suppress(RuntimeError):  # The process is already exiting.
+                    _in_new_thread(self._terminate)
             if self._received is not None:
                 self._await_workers()
 
+    @staticmethod
+    def _terminate() -> None:
+        """Other threads, such as a server's, must not keep the process alive. The code after `work` gets a second."""
+        time.sleep(1)
+        os.kill(os.getpid(), signal.SIGTERM)
+
     def at_exit(self) -> None:
-        """Lets the workers in daemon threads settle their jobs."""
+        """Lets the workers in daemon threads settle their jobs, and keeps a lost job from ending in success."""
         self._is_exiting = True
         self._await_workers()
+        # An uncaught exception has already made the exit status 1.
+        if (count := self.unread_failures.count) and not hasattr(sys, "last_value"):
+            _log.error("minikafka: the exit status is 120, because nothing read the failure of %d submits", count)
+            sys.stderr = _FailingStderr(sys.stderr)
 
     def _await_workers(self) -> None:
         while self._workers:
@@ -1066,6 +1349,9 @@ class _Shutdown:
             if not self._workers_in_main_thread:
                 self._restore_handlers()
                 received, self._received = self._received, None
+                with self._lock:
+                    if self._workers:
+                        self._sigterm.watch()
         if received is None:
             return
         if callable(handler := signal.getsignal(received)):
@@ -1085,13 +1371,14 @@ class _Shutdown:
 
     def before_fork(self) -> None:
         """Delays a child's signals until it has the original handlers. A process pool ends it with SIGTERM."""
-        self._before_fork.mask = signal.pthread_sigmask(signal.SIG_BLOCK, self._original_handlers)
+        self._before_fork.mask = signal.pthread_sigmask(signal.SIG_BLOCK, self._SIGNALS)
 
     def after_fork_in_parent(self) -> None:
         signal.pthread_sigmask(signal.SIG_SETMASK, self._before_fork.mask)
 
     def after_fork_in_child(self) -> None:
         self._restore_handlers()
+        self._sigterm.close()
         self._reset()
         signal.pthread_sigmask(signal.SIG_SETMASK, self._before_fork.mask)
 
@@ -1120,11 +1407,16 @@ class _Reply:
         message = self.body.get("message") or http.client.responses.get(self.status, "Error")
         if not self.status:
             return QueueError(f"{self.origin}: {message}")
+        # The caller has sent a job, and knows nothing of its batch.
+        message = str(message).removeprefix("jobs[0]: ")
         return QueueError(f"{message} ({self.status} from {self.origin})", self.status)
 
 
 class _Broker:
     """One URL, and its idle connections."""
+
+    # The URLs whose responses have had minikafka's header. Elsewhere, a proxy may drop it.
+    _marking: ClassVar[set[str]] = set()
 
     def __init__(self, url: str, login: str | None, tls: Callable[[], ssl.SSLContext]) -> None:
         parts = _split_url(url)
@@ -1171,7 +1463,11 @@ class _Broker:
         self._idle.append(connection)
         if response.status == 200 and not isinstance(content.get("jobs" if body else "topics"), list | dict):
             raise QueueError("The response is not from minikafka")
-        is_own = response.status == 200 or isinstance(content.get("message"), str)
+        if is_marked := "Minikafka-Api" in response.headers:
+            self._marking.add(self.url)
+        # A gateway's error can have the same body as the broker's.
+        is_own_error = isinstance(content.get("message"), str) and (is_marked or self.url not in self._marking)
+        is_own = response.status == 200 or is_own_error
         retry_after = response.getheader("Retry-After", "")
         pause = int(retry_after) if retry_after.isdecimal() else 0
         return _Reply(self.origin, response.status, content, is_own, pause)

@@ -23,6 +23,16 @@ async function work(values, handler, options = {}, on = queue) {
   await on.work(topic, (job) => (job.text() === "last" ? stop.abort() : handler(job)), { signal: stop.signal, ...options });
 }
 
+/** The count follows a send after a moment. */
+async function printDelayed(expected) {
+  const deadline = performance.now() + 30_000;
+  while ((await queue.counts()).delayed !== expected && performance.now() < deadline) await sleep(20);
+  print("delayed:", (await queue.counts()).delayed);
+}
+
+const printSent = ({ offset, id, duplicate }) => print(offset, id, duplicate ? "duplicate" : "first");
+const raise = (error) => Promise.reject(error);
+
 const cases = {
   async unknownOptions() {
     await attempt(
@@ -62,6 +72,20 @@ const cases = {
     await attempt(...[NaN, "2099-01-01T12:00:00", new Date()].map((at) => () => later.send("job", { key: "k", at })));
   },
 
+  async oddDelays() {
+    await attempt(...[new Date(NaN), "1200", "+30d"].map((at) => () => queue.send("job", { at })));
+    await printDelayed(1);
+  },
+
+  async readFailure() {
+    await queue.send("job");
+    await attempt(() => new Queue(url, "missing").send("job"));
+  },
+
+  async queueForEachSend() {
+    for (let i = 0; i < 20; i++) await new Queue(url, topic).send("job");
+  },
+
   unreadFailure() {
     process.on("unhandledRejection", (error) => print("reported:", error.message));
     void new Queue(url, "missing").send("job");
@@ -93,6 +117,25 @@ const cases = {
     };
     await work(Object.keys(results), (job) => results[job.text()]());
     await attempt(() => queue.work(topic, results.generator, { signal: stop.signal }));
+  },
+
+  lazyMap: () => work(["job"], () => [1].values().map(failLater)),
+
+  wrappedErrors() {
+    const inner = new Error("inner");
+    return work(["cause", "group"], (job) => raise(job.text() === "cause" ? new Error("outer", { cause: inner }) : new AggregateError([inner])));
+  },
+
+  async verdictsFromElsewhere() {
+    const copy = await import(`${process.env.CLIENTS}/minikafka.mjs?copy`);
+    await work(["reject", "snooze"], (job) => raise(job.text() === "reject" ? new copy.Reject("no") : new copy.Snooze("1m")));
+  },
+
+  oddExceptions: () => work(["a", "b"], (job) => raise(job.text() === "a" ? undefined : AbortSignal.abort().reason)),
+
+  async renewalWhileStopping() {
+    await work(["long"], () => sleep(7_000, stop.abort()), { graceMs: 60_000 });
+    print("errors:", errors.length);
   },
 
   async contextOfEachJob() {
@@ -167,6 +210,16 @@ const cases = {
     await Promise.all([worker, queue.send("during").then(() => queue.send("last"))]);
   },
 
+  async stopDuringOutage() {
+    await work(["job"], () => stop.abort(), { graceMs: 500 });
+    print("has stopped:", errors.at(-1).error.message);
+  },
+
+  async jobDuringStop() {
+    await queue.send("job");
+    await queue.work(topic, print, { signal: AbortSignal.timeout(500) });
+  },
+
   async lastingDenial() {
     await queue.send("job");
     const realNow = performance.now.bind(performance);
@@ -206,18 +259,114 @@ const cases = {
   },
 
   jobOf() {
-    const job = Job.of({ to: "ada" }, { key: "k", headers: { a: "1" }, attempt: 3 });
-    print(job.json().to, job.key, job.headers.a, job.attempt, Job.of(Buffer.from([255])).bytes()[0]);
+    const job = Job.of({ to: "ada" }, { id: "i", key: "k", headers: { a: "1" }, attempt: 3 });
+    print(job.json().to, job.id, job.key, job.headers.a, job.attempt, Job.of(Buffer.from([255])).bytes()[0]);
   },
 
   async defaultGroupAndCounts() {
     for (const value of ["a", "b", "c"]) await queue.send(value);
     const handle = async () => {
-      print("counts:", Object.entries(await queue.counts()).flat().join(" "));
+      print("counts:", Object.values(await queue.counts()).join(" "));
       stop.abort();
     };
     await queue.work(handle, { signal: stop.signal });
     await attempt(() => queue.counts(topic), () => queue.counts("missing"));
+  },
+
+  stoppedQueue: async () => print((await queue.counts()).stopped.code),
+
+  async doubleClick() {
+    const results = await Promise.all(["pay-17", "pay-17", "pay-18"].map((id) => queue.send("pay", { id, key: "ada" })));
+    results.forEach(printSent);
+  },
+
+  async idOfAJob() {
+    await queue.send("now", { id: "pay-17" });
+    await queue.send("later", { id: "trial-17", at: "now" });
+    const handle = (job) => {
+      print(`${job.text()}:`, job.id ?? job.key);
+      if (job.text() === "later") stop.abort();
+    };
+    await queue.work(handle, { signal: stop.signal });
+  },
+
+  lostResponseWithId: async () => printSent(await queue.send("pay", { id: "pay-17" })),
+
+  async lostResponseWithDelay() {
+    const sent = await queue.send("remind", { at: "+1d" });
+    print("in the schedule:", sent.topic === `${topic}.later` ? "yes" : "no");
+    await printDelayed(1);
+    await queue.cancel(sent.id);
+    await printDelayed(0);
+  },
+
+  async replaceAndCancel() {
+    for (const id of ["a", "b"]) await queue.send("old", { id, at: "+1d" });
+    await printDelayed(2);
+    await Promise.all([queue.cancel("a"), queue.send("new", { id: "b", at: "now" })]);
+    await queue.work((job) => stop.abort(print("got", job.text())), { signal: stop.signal });
+    await printDelayed(0);
+  },
+
+  async retryBeforeCancel() {
+    const sent = queue.send("remind", { id: "a", at: "+1d" });
+    await new Promise(setImmediate);
+    await Promise.all([sent, queue.repeat("a", "digest", { cron: "@yearly" }), queue.cancel("a")]);
+    await printDelayed(0);
+  },
+
+  async mixedSends() {
+    await Promise.all(Array.from({ length: 300 }, (_, i) => queue.send("job", i % 3 ? {} : { at: "+1d" })));
+    print("waiting:", (await queue.counts()).waiting);
+    await printDelayed(100);
+  },
+
+  async recurringJob() {
+    for (const zone of [undefined, "Europe/Berlin"]) await queue.repeat("digest", { to: "ada" }, { cron: "0 6 29 2 *", zone });
+    await printDelayed(1);
+    await queue.cancel("digest");
+    await printDelayed(0);
+  },
+
+  badIdsAndOptions: () =>
+    attempt(
+      ...["", "é".repeat(129), "\ud800", 17].map((id) => () => queue.send("job", { id })),
+      () => queue.cancel(17),
+      () => queue.send("job", { cron: "@daily" }),
+      () => queue.repeat("a", "job", { zone: "UTC" }),
+      () => queue.repeat("a", "job", { cron: "@daily", tz: "UTC" }),
+      () => queue.repeat("a", "job", { cron: 6 }),
+      () => queue.send("job", { id: "é".repeat(128), at: "+1d" }),
+    ),
+
+  async refusedAmongOthers() {
+    const good = { cron: "0 6 29 2 *" };
+    const results = [good, { cron: "61 * * * *" }, good, { ...good, zone: "Mars" }, good].map((each, i) => queue.repeat(`${i}`, "job", each));
+    await Promise.allSettled(results);
+    await attempt(...results.map((result) => () => result));
+    await printDelayed(3);
+  },
+
+  async refusedKind() {
+    const results = await Promise.allSettled(Array.from({ length: 601 }, (_, i) => queue.send("job", i ? {} : { at: "+1d" })));
+    print("stored:", results.filter(({ status }) => status === "fulfilled").length);
+  },
+
+  async ownSchedule() {
+    const later = new Queue(url, `${topic}.later`);
+    await Promise.all([
+      later.send("other", { key: "c", at: "+1d" }),
+      later.repeat("a", "old", { cron: "0 6 29 2 *" }),
+      later.send("old", { key: "a", at: "+1d" }),
+      later.send("new", { key: "a" }),
+      later.cancel("c"),
+    ]);
+    await later.send("by its ID", { id: "b", at: "now" });
+    const handle = (job) => {
+      print(`got ${job.key}: ${job.text()}`);
+      if (job.key === "b") stop.abort();
+    };
+    await queue.work(handle, { signal: stop.signal });
   },
 };
 

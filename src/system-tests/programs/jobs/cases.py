@@ -3,6 +3,7 @@
 import asyncio
 import atexit
 import contextvars
+import gc
 import logging
 import math
 import multiprocessing
@@ -13,9 +14,11 @@ import sys
 import threading
 import time
 import warnings
+import weakref
 from concurrent.futures import Future, ThreadPoolExecutor
 from datetime import UTC, datetime, timedelta
 from functools import partial
+from multiprocessing.pool import ThreadPool
 from types import MappingProxyType
 
 import minikafka
@@ -53,6 +56,19 @@ def fail_later():
 def until_lost(job):
     while not job.lost:
         time.sleep(0.02)
+
+
+def print_delayed(expected):
+    """The count follows a send after a moment."""
+    deadline = time.monotonic() + 30
+    while queue.counts().delayed != expected and time.monotonic() < deadline:
+        time.sleep(0.02)
+    print("delayed:", queue.counts().delayed)
+
+
+def print_sent(sent):
+    _, offset = sent
+    print(offset, sent.id, "duplicate" if sent.duplicate else "first")
 
 
 def unknown_options():
@@ -94,6 +110,19 @@ def time_without_zone():
 def unread_failure():
     logging.basicConfig(format="reported: %(message)s")
     Queue(url, "missing").submit("job")
+    # Only the interpreter's last steps flush this file.
+    globals()["unclosed"] = open(os.dup(1), "w", buffering=4096)  # noqa: SIM115
+    print("the exit is orderly", file=globals()["unclosed"])
+
+
+def read_failure():
+    queue.send("job")
+    attempt(Queue(url, "missing", on_error=lambda *_: None).submit("job").result)
+
+
+def odd_delays():
+    attempt(*(partial(queue.send, "job", at=at) for at in [math.nan, "1200", timedelta(days=30)]))
+    print_delayed(1)
 
 
 def submit_at_exit():
@@ -122,6 +151,102 @@ def returned_work():
     }
     work(results, lambda job: results[job.text()]())
     attempt(lambda: queue.work(topic, generator, stop=stop))
+
+
+def lazy_map():
+    work(["job"], lambda _: map(print, [1]))
+
+
+def results_of_pools():
+    with ThreadPool(2) as pool:
+        results = {
+            "apply": lambda: pool.apply_async(fail_later),
+            "imap": lambda: pool.imap(lambda _: fail_later(), [1, 2]),
+            "fine": lambda: [pool.map_async(abs, [1]), pool.imap_unordered(abs, [1])],
+            "an iterator that is not work": lambda: iter([1]),
+        }
+        work(results, lambda job: results[job.text()]())
+
+
+async def in_task_group(error):
+    async def fail():
+        raise error
+
+    async with asyncio.TaskGroup() as tasks:
+        tasks.create_task(fail())
+
+
+def wrapped_errors():
+    def handle(job):
+        if job.text() == "cause":
+            raise OSError("outer") from OSError("inner")
+        return in_task_group(OSError("inner"))
+
+    work(["cause", "group"], handle)
+
+
+def verdicts_from_elsewhere():
+    verdicts = {"reject": minikafka.Reject("no"), "snooze": minikafka.Snooze("1m")}
+    work(verdicts, lambda job: in_task_group(verdicts[job.text()]))
+
+
+def odd_exceptions():
+    async def handle(job):
+        raise SystemExit if job.text() == "a" else asyncio.CancelledError
+
+    work(["a", "b"], handle)
+
+
+def variables_of_failed_jobs():
+    gc.disable()
+    quiet = Queue(url, topic, on_error=lambda *_: None)
+    variables = weakref.WeakSet()
+
+    def handle(_):
+        stop.set()
+        variables.add(large := threading.Event())
+        raise OSError(large.is_set())
+
+    async def handle_as_coroutine(job):
+        handle(job)
+
+    for handler in handle, handle_as_coroutine:
+        quiet.send("job")
+        stop.clear()
+        quiet.work(handler, stop=stop)
+        deadline = time.monotonic() + 10
+        while variables and time.monotonic() < deadline:
+            time.sleep(0.02)
+        print("freed:", not variables)
+
+
+def thread_worker():
+    def handle(job):
+        if job.text() == "hangs":
+            os.kill(os.getpid(), signal.SIGTERM)
+            forever()
+
+    def run():
+        work(["quick", "hangs"], handle, grace=0.1)
+        print("work has returned")
+
+    threading.Thread(target=run).start()
+    forever()
+
+
+def pool_in_thread_worker():
+    """The pool's SIGTERM must end only its child, and one after `work` must end this process."""
+    worker = threading.Thread(target=process_pool)
+    worker.start()
+    worker.join()
+    assert stop.is_set()
+    os.kill(os.getpid(), signal.SIGTERM)
+    forever()
+
+
+def renewal_while_stopping():
+    work(["long"], lambda _: stop.set() or time.sleep(7), grace=60)
+    print("errors:", len(errors))
 
 
 def one_loop():
@@ -156,7 +281,7 @@ def async_queue():
         await hangs.wait()
         worker.cancel()
         await asyncio.wait([worker])
-        print("cancelled:", worker.cancelled(), await mails.counts())
+        print("cancelled:", worker.cancelled(), "retrying:", (await mails.counts()).retrying)
 
     asyncio.run(main())
 
@@ -281,6 +406,17 @@ def outage():
         worker.result()
 
 
+def stop_during_outage():
+    work(["job"], lambda _: stop.set(), grace=0.5)
+    print("has stopped:", errors[-1][0])
+
+
+def job_during_stop():
+    queue.send("job")
+    threading.Timer(0.5, stop.set).start()
+    queue.work(topic, print, stop=stop)
+
+
 def lasting_denial():
     queue.send("job")
     real_time = time.monotonic
@@ -326,8 +462,8 @@ def idle_poll():
 
 
 def job_of():
-    job = Job.of({"to": "ada"}, key="k", headers={"a": "1"}, attempt=3)
-    print(job.json()["to"], job.key, job.headers["a"], job.attempt, Job.of(b"\xff").bytes()[0])
+    job = Job.of({"to": "ada"}, id="i", key="k", headers={"a": "1"}, attempt=3)
+    print(job.json()["to"], job.id, job.key, job.headers["a"], job.attempt, Job.of(b"\xff").bytes()[0])
 
 
 def default_group_and_counts():
@@ -335,11 +471,131 @@ def default_group_and_counts():
         queue.send(value)
 
     def handle(_):
-        print("counts:", *(f"{state} {count}" for state, count in queue.counts()._asdict().items()))
+        print("counts:", *queue.counts()[:5])
         stop.set()
 
     queue.work(handle, stop=stop)
     attempt(lambda: queue.counts(topic), lambda: queue.counts("missing"))
+
+
+def stopped_queue():
+    print(queue.counts().stopped["code"])
+
+
+def double_click():
+    for future in [queue.submit("pay", id=id, key="ada") for id in ["pay-17", "pay-17", "pay-18"]]:
+        print_sent(future.result())
+
+
+def id_of_a_job():
+    def handle(job):
+        print(f"{job.text()}:", job.id or job.key)
+        if job.text() == "later":
+            stop.set()
+
+    queue.send("now", id="pay-17")
+    queue.send("later", id="trial-17", at="now")
+    queue.work(handle, stop=stop)
+
+
+def lost_response_with_id():
+    print_sent(queue.send("pay", id="pay-17"))
+
+
+def lost_response_with_delay():
+    sent = queue.send("remind", at="+1d")
+    print("in the schedule:", "yes" if sent.topic == f"{topic}.later" else "no")
+    print_delayed(1)
+    queue.cancel(sent.id)
+    print_delayed(0)
+
+
+def replace_and_cancel():
+    for id in "ab":
+        queue.send("old", id=id, at="+1d")
+    print_delayed(2)
+    queue.cancel("a")
+    queue.send("new", id="b", at="now")
+    queue.work(lambda job: print("got", job.text()) or stop.set(), stop=stop)
+    print_delayed(0)
+
+
+def at_once(*calls):
+    """Starts the calls of one AsyncQueue in their order, and returns their tasks when all have ended."""
+
+    async def main():
+        mails = minikafka.AsyncQueue(url, topic, on_error=lambda *_: None)
+        tasks = [asyncio.create_task(call(mails)) for call in calls]
+        await asyncio.wait(tasks)
+        return tasks
+
+    return asyncio.run(main())
+
+
+def retry_before_cancel():
+    at_once(
+        lambda mails: mails.send("remind", id="a", at="+1d"),
+        lambda mails: mails.send("remind", id="a", at="+2d"),
+        lambda mails: mails.repeat("a", "digest", cron="@yearly"),
+        lambda mails: mails.cancel("a"),
+    )
+    print_delayed(0)
+
+
+def mixed_sends():
+    for future in [queue.submit("job", at=None if i % 3 else "+1d") for i in range(300)]:
+        future.result()
+    print("waiting:", queue.counts().waiting)
+    print_delayed(100)
+
+
+def recurring_job():
+    for zone in [None, "Europe/Berlin"]:
+        queue.repeat("digest", {"to": "ada"}, cron="0 6 29 2 *", zone=zone)
+    print_delayed(1)
+    queue.cancel("digest")
+    print_delayed(0)
+
+
+def bad_ids_and_options():
+    attempt(
+        *(partial(queue.send, "job", id=id) for id in ["", "é" * 129, "\ud800", 17]),
+        lambda: queue.cancel(17),
+        lambda: queue.send("job", cron="@daily"),
+        lambda: queue.repeat("a", "job", zone="UTC"),
+        lambda: queue.repeat("a", "job", cron="@daily", tz="UTC"),
+        lambda: queue.repeat("a", "job", cron=6),
+        lambda: queue.send("job", id="é" * 128, at="+1d"),
+    )
+
+
+def refused_among_others():
+    good = {"cron": "0 6 29 2 *"}
+    options = [good, {"cron": "61 * * * *"}, good, good | {"zone": "Mars"}, good]
+    calls = [partial(minikafka.AsyncQueue.repeat, id=str(i), value="job", **each) for i, each in enumerate(options)]
+    attempt(*(task.result for task in at_once(*calls)))
+    print_delayed(3)
+
+
+def refused_kind():
+    futures = [queue.submit("job", at=None if i else "+1d") for i in range(601)]
+    print("stored:", sum(future.exception() is None for future in futures))
+
+
+def own_schedule():
+    def handle(job):
+        print(f"got {job.key}: {job.text()}")
+        if job.key == "b":
+            stop.set()
+
+    later = Queue(url, f"{topic}.later")
+    later.repeat("a", "old", cron="0 6 29 2 *")
+    later.submit("other", key="c", at="+1d")
+    later.submit("old", key="a", at="+1d")
+    later.submit("new", key="a")
+    later.cancel("c")
+    later.send("by its ID", id="b", at="now")
+    queue.work(handle, stop=stop)
 
 
 sys.stdout.reconfigure(line_buffering=True)

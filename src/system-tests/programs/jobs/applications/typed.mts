@@ -19,6 +19,11 @@ export async function onlyCompiled(): Promise<Counts> {
   // @ts-expect-error
   await queue.work((job) => job.json().txet);
   await queue.work("group", () => Promise.reject(new Snooze("30s")), { timeout: Infinity });
+  const { id, duplicate } = await queue.send({ text: "quick" }, { id: "17", at: "+1d" });
+  if (id && !duplicate) await queue.cancel(id);
+  await queue.repeat("digest", { text: "quick" }, { cron: "@daily", zone: "Europe/Berlin" });
+  // @ts-expect-error
+  await queue.repeat("digest", { text: "quick" }, { zone: "Europe/Berlin" });
   await handle(Job.of({ text: "quick" }));
   return queue.counts();
 }

@@ -22,6 +22,11 @@ public final class JobPaths {
     return false;
   }
 
+  /** Lets clients tell the broker's responses from a gateway's, whose errors can look the same. */
+  public static HttpServerResponse mark(HttpServerResponse response) {
+    return response.putHeader("Minikafka-Api", "1");
+  }
+
   /** Responds with an error, and discards the body so that the connection stays usable. */
   public static void refuse(RoutingContext routing, int status, String message) {
     refuse(routing, status, message, "");
@@ -31,7 +36,7 @@ public final class JobPaths {
    * @param moreFields JSON that follows the message, with a comma before each field
    */
   public static void refuse(RoutingContext routing, int status, String message, String moreFields) {
-    HttpServerResponse response = routing.response();
+    HttpServerResponse response = mark(routing.response());
     if ((status == 429 || status == 503) && !response.headers().contains("Retry-After")) {
       response.putHeader("Retry-After", "1");
     }

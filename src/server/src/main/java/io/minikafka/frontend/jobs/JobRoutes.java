@@ -67,6 +67,7 @@ public final class JobRoutes {
 
   private void serve(RoutingContext routing, Optional<JobRoute> route) {
     if (route.isPresent()) {
+      JobPaths.mark(routing.response());
       new JobCall(broker, routing, route.get(), places).start(this::handle);
     } else {
       String known =

@@ -22,6 +22,8 @@ final class ClientCase {
 
   private final String name;
   private Set<Language> languages = EnumSet.allOf(Language.class);
+  private boolean isOnQueue;
+  private int exitCode;
   private Step before = (_, _) -> {};
   private Step after = (_, _) -> {};
   private List<String> output = List.of();
@@ -38,6 +40,17 @@ final class ClientCase {
 
   ClientCase onlyPython() {
     languages = EnumSet.complementOf(EnumSet.of(Language.NODE));
+    return this;
+  }
+
+  /** Its topic is created with {@code --queue}. */
+  ClientCase onQueue() {
+    isOnQueue = true;
+    return this;
+  }
+
+  ClientCase exitsWith(int code) {
+    exitCode = code;
     return this;
   }
 
@@ -70,12 +83,16 @@ final class ClientCase {
     return languages;
   }
 
-  void run(Language language, String topic) throws Exception {
+  void run(Language language, String plainTopic) throws Exception {
+    String topic = isOnQueue ? plainTopic + "-queue" : plainTopic;
+    if (isOnQueue) {
+      ClientRig.run("topic create %s --queue --partitions 1".formatted(topic));
+    }
     try (var proxy = new JobProxy(ClientRig.brokerUrl())) {
       before.run(topic, proxy);
       List<String> command = language.program("cases").with(name, proxy.url(), topic).command();
       try (var client = new ClientProcess(command, Map.of())) {
-        assertLinesMatch(output, client.awaitExit(0).lines(), client::toString);
+        assertLinesMatch(output, client.awaitExit(exitCode).lines(), client::toString);
       }
       if (outcomes != null) {
         List<String> actual = outcomesIn(proxy);

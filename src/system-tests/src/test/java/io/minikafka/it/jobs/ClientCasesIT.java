@@ -1,5 +1,10 @@
 package io.minikafka.it.jobs;
 
+import static io.minikafka.it.jobs.ClientCases.HANDLERS;
+import static io.minikafka.it.jobs.ClientCases.NETWORK;
+import static io.minikafka.it.jobs.ClientCases.QUEUES;
+import static io.minikafka.it.jobs.ClientCases.SENDS;
+
 import io.minikafka.it.jobs.ClientProcess.Language;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,7 +32,7 @@ class ClientCasesIT {
   @TestFactory
   List<DynamicTest> cases() {
     var tests = new ConcurrentTests();
-    for (var rows : List.of(ClientCases.HANDLERS, ClientCases.NETWORK, ClientCases.SENDS)) {
+    for (var rows : List.of(HANDLERS, NETWORK, SENDS, QUEUES)) {
       for (ClientCase row : rows) {
         if (row.name().matches(System.getProperty("cases", ".*"))) {
           for (Language language : row.languages()) {

@@ -14,6 +14,8 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -26,20 +28,30 @@ final class JobProxy implements AutoCloseable {
     }
   }
 
-  record Response(int status, String body) {
+  /**
+   * @param isMarked whether it has the header of the broker's own responses
+   */
+  record Response(int status, String body, boolean isMarked) {
     /** Closes the connection instead. */
     static final Response NONE = new Response(0, "");
+
+    Response(int status, String body) {
+      this(status, body, false);
+    }
   }
 
   interface Fault {
     Response apply(Request request) throws Exception;
   }
 
+  private static final String MARK = "Minikafka-Api";
+
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
   private final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
+  private final Set<InetSocketAddress> clients = ConcurrentHashMap.newKeySet();
   private final String broker;
   private final HttpServer server;
   private volatile Fault otherwise = this::forward;
@@ -70,6 +82,10 @@ final class JobProxy implements AutoCloseable {
     return requests.stream().map(Request::body).filter(body -> body.contains(text)).toList();
   }
 
+  int connections() {
+    return clients.size();
+  }
+
   Response forward(Request request) throws IOException, InterruptedException {
     var response =
         http.send(
@@ -77,7 +93,8 @@ final class JobProxy implements AutoCloseable {
                 .method(request.method(), BodyPublishers.ofString(request.body()))
                 .build(),
             BodyHandlers.ofString());
-    return new Response(response.statusCode(), response.body());
+    boolean isMarked = response.headers().firstValue(MARK).isPresent();
+    return new Response(response.statusCode(), response.body(), isMarked);
   }
 
   private void handle(HttpExchange exchange) throws IOException {
@@ -86,11 +103,15 @@ final class JobProxy implements AutoCloseable {
       var request = new Request(exchange.getRequestMethod(), exchange.getRequestURI(), body);
       Fault fault = faults.poll();
       requests.add(request);
+      clients.add(exchange.getRemoteAddress());
       Response response = (fault == null ? otherwise : fault).apply(request);
       if (!response.equals(Response.NONE)) {
         byte[] bytes = response.body().getBytes(UTF_8);
         // Many proxies send this hint, and Node's agent derives a timeout from it.
         exchange.getResponseHeaders().set("Keep-Alive", "timeout=5");
+        if (response.isMarked()) {
+          exchange.getResponseHeaders().set(MARK, "1");
+        }
         exchange.sendResponseHeaders(response.status(), bytes.length);
         exchange.getResponseBody().write(bytes);
       }
