@@ -4,7 +4,7 @@ info:
   version: "1"
   description: >-
     Sends records, works off jobs, and shows queues. An error has a JSON body with a message, except over HTTP/2 for 431 and a malformed URL.
-    A request with an Origin header is refused.
+    A request with an Origin header is refused. Responses have the header Minikafka-Api, which tells them from a gateway's.
 servers:
   - url: http://localhost:8080
 security:
