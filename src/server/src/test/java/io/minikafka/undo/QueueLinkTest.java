@@ -61,7 +61,10 @@ class QueueLinkTest extends UndoRig {
     assertEquals(Optional.empty(), problem());
     alterByKafka("later", TARGET, "").get();
     assertEquals(Optional.empty(), problem(), "a paused schedule");
+    assertInvalid("--reset schedule.topic", alterByKafka("later", TARGET, "other"));
+    alterByKafka("t", LINK, "").get();
     alterByKafka("later", TARGET, "other").get();
+    alterByKafka("t", LINK, "later").get();
     assertTrue(problem().orElseThrow().contains("does not have it as the target"));
   }
 
@@ -78,8 +81,8 @@ class QueueLinkTest extends UndoRig {
     alter(USER, "t", LINK, "later");
     alter(USER, "t", LINK, "");
 
-    assertNeedsAllRights(() -> alter(USER, "t", LINK, "later"));
     alter(Caller.BROKER, "later", TARGET, "other");
+    assertNeedsAllRights(() -> alter(USER, "t", LINK, "later"));
     assertNeedsAllRights(() -> alter(USER, "later", TARGET, "t"));
 
     deleteBoth();

@@ -22,7 +22,8 @@ import java.util.stream.Stream;
  *
  * <p>A schedule's target receives its records, so setting it needs READ on the schedule and WRITE
  * on the target. A {@link ScheduleLink} also puts the queue's jobs into the schedule, so making one
- * from either side needs READ and WRITE on both.
+ * from either side needs READ and WRITE on both. The senders of those jobs have rights only on the
+ * queue, so nobody may give the schedule another target while the link exists.
  */
 public record ScheduleRights(Topics topics, Access access) {
   /** Checks the configs of a new topic, or a change of an existing one. */
@@ -30,6 +31,7 @@ public record ScheduleRights(Topics topics, Access access) {
     Optional<String> target = value(changes, SettingKey.SCHEDULE_TARGET_TOPIC);
     return target
         .flatMap(topic -> checkTarget(name, topic))
+        .or(() -> target.flatMap(topic -> checkLeavingQueue(name, topic)))
         .or(() -> target.flatMap(queue -> checkFromSchedule(new ScheduleLink(queue, name))))
         .or(() ->
             value(changes, SettingKey.SCHEDULE_TOPIC)
@@ -57,6 +59,18 @@ public record ScheduleRights(Topics topics, Access access) {
     return topics.scheduleTarget(schedule).equals(Optional.of(target))
         ? Optional.empty()
         : access.check(WRITE, TOPIC, target).or(() -> access.check(READ, TOPIC, schedule));
+  }
+
+  private Optional<Refusal> checkLeavingQueue(String schedule, String target) {
+    return topics
+        .topic(schedule)
+        .flatMap(found -> found.entry().own().lastScheduleTarget())
+        .filter(queue -> !queue.equals(target) && isInQueue(new ScheduleLink(queue, schedule)))
+        .map(queue ->
+            Refusal.invalid(
+                "settings." + SettingKey.SCHEDULE_TARGET_TOPIC.key(),
+                "the delayed and recurring jobs of the queue '%1$s' would go to '%2$s', although their senders may have no rights to it; if you want that, first run 'minikafka topic alter %1$s --reset schedule.topic'"
+                    .formatted(queue, target)));
   }
 
   private Optional<Refusal> checkFromQueue(ScheduleLink link) {

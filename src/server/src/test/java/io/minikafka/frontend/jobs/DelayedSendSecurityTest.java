@@ -7,6 +7,7 @@ import static io.minikafka.topic.Fixtures.done;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.app.EmbeddedBroker;
@@ -83,8 +84,20 @@ class DelayedSendSecurityTest {
   }
 
   @Test
+  void theJobsThatWaitForAQueueGetNoOtherTargetWhileItNamesTheSchedule() throws Exception {
+    assertEquals(200, send("mails/records?id=daily&cron=@daily").statusCode());
+    var change = List.of(SettingChange.set(TARGET, "payments"));
+
+    Result<?> result = topics.updateConfig(Caller.BROKER, "later", change, false).join();
+
+    String message = assertInstanceOf(Result.Refused.class, result).refusal().message();
+    assertTrue(message.contains("jobs of the queue 'mails'"), message);
+    assertDelivers();
+  }
+
+  @Test
   void aRetargetedScheduleIsRefusedAlsoWithoutItsTarget() throws Exception {
-    alter("later", TARGET, "payments");
+    retarget();
     assertRefused("later");
     alter("later", TARGET, "");
     assertRefused("later");
@@ -99,7 +112,7 @@ class DelayedSendSecurityTest {
             .formatted(String.join(": ", LOGIN));
     try (Socket socket = server.open(head)) {
       Poll.await(() -> broker.server().memory().usedBytes() > 0);
-      alter("later", TARGET, "payments");
+      retarget();
       socket.getOutputStream().write("ob".getBytes(UTF_8));
 
       assertTrue(SendLimitsTest.response(socket).startsWith("HTTP/1.1 409"));
@@ -179,6 +192,12 @@ class DelayedSendSecurityTest {
         topics
             .updateConfig(Caller.BROKER, topic, List.of(SettingChange.set(key, value)), false)
             .join());
+  }
+
+  private void retarget() {
+    alter("mails", LINK, "");
+    alter("later", TARGET, "payments");
+    alter("mails", LINK, "later");
   }
 
   private void delete(String topic) {
