@@ -197,6 +197,14 @@ class DelayedSendTest {
     assertNothingIsStored();
   }
 
+  /** Each would get 200 although the job still runs. */
+  @Test
+  void refusesACancellationWithoutATimeOrAnId() {
+    assertError(400, "add at=now", post("q/records?id=a&null=true", ""));
+    assertError(400, "needs an 'id'", post("q/records?key=&at=now&null=true", ""));
+    assertNothingIsStored();
+  }
+
   private static void assertNothingIsStored() {
     for (String name : List.of("q", "q.later", "small.later", "plain", "alone", "foreign", "odd")) {
       assertEquals(List.of(), contents(name), name);

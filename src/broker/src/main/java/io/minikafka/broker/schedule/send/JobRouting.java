@@ -59,7 +59,7 @@ public record JobRouting(Topic named, Topic stored) {
       return error;
     }
     if (!isScheduled()) {
-      return Optional.empty();
+      return ScheduleLink.of(named.entry()).flatMap(_ -> job.immediateProblem());
     }
     return (isForwarded() ? job.queueProblem().or(() -> sizeError(job)) : Optional.<Refusal>empty())
         .or(job::scheduleProblem)

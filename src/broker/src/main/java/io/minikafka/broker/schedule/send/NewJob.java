@@ -74,8 +74,16 @@ public record NewJob(
           "key",
           "a delayed job on a queue cannot have a 'key', because jobs with one key would replace each other; name it with 'id'");
     }
-    return name() == null
+    ByteBuffer name = name();
+    return name == null || !name.hasRemaining()
         ? invalid("id", "a delayed job on a queue needs an 'id', which replaces or cancels it")
+        : Optional.empty();
+  }
+
+  /** What keeps a job that is not delayed out of a queue. A schedule would cancel a job for it. */
+  Optional<Refusal> immediateProblem() {
+    return id != null && record.value() == null
+        ? invalid("value", "a null value with an 'id' would run as a job; add at=now to cancel it")
         : Optional.empty();
   }
 
