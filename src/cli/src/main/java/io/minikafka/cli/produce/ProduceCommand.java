@@ -169,6 +169,9 @@ public final class ProduceCommand extends BaseCommand implements Change {
   /** Null if the records go to the data port. */
   private @Nullable JobSink jobSink;
 
+  /** Whether the records go from a queue to its schedule. */
+  private boolean isForwarded;
+
   /** Null until a record needs it, so that input without keys never asks the broker. */
   private @Nullable TopicHash keyHash;
 
@@ -204,6 +207,7 @@ public final class ProduceCommand extends BaseCommand implements Change {
       var guard = new ScheduleGuard(topic, producer, job, this::optionalAdmin);
       guard.checkOptions(err());
       checkJobService(guard);
+      isForwarded = guard.isForwarded();
       try (ProduceEnd end = new ProduceEnd(producer, () -> interrupted(progress))) {
         AdminOption admin =
             schemas.encodes() || guard.needsJobService() ? admin().orElseThrow() : null;
@@ -380,7 +384,7 @@ public final class ProduceCommand extends BaseCommand implements Change {
     progress.end();
     Optional<Instant> nextRun = Optional.ofNullable(jobSink).flatMap(JobSink::nextRun);
     if (output.isJson()) {
-      JsonObject json = outcome.json(topic);
+      JsonObject json = outcome.json(topic, isForwarded);
       nextRun.ifPresent(time -> json.put("dueTime", time.toString()));
       json.print();
     } else {

@@ -7,7 +7,9 @@ import io.minikafka.client.Durability;
 import io.minikafka.client.MinikafkaException;
 import io.minikafka.client.SendCallback;
 import java.util.Locale;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -76,8 +78,12 @@ final class ProduceOutcome {
     }
   }
 
-  /** The fields of the one object for programs. */
-  synchronized JsonObject json(String topic) {
+  /**
+   * The fields of the one object for programs.
+   *
+   * @param isForwarded whether the topic's schedule has the records, and so their offsets
+   */
+  synchronized JsonObject json(String topic, boolean isForwarded) {
     String durability =
         least == Durability.TOPIC_POLICY ? "topic" : String.valueOf(least).toLowerCase(Locale.ROOT);
     return new JsonObject()
@@ -88,7 +94,7 @@ final class ProduceOutcome {
         .putIf(least != null, "durability", durability)
         .put(
             "partitions",
-            parts.entrySet(),
+            isForwarded ? Set.<Map.Entry<Integer, Part>>of() : parts.entrySet(),
             part ->
                 new JsonObject()
                     .put("partition", part.getKey())

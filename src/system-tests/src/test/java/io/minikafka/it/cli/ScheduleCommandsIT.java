@@ -114,7 +114,8 @@ class ScheduleCommandsIT {
 
       assertContains("next run", run(rig, produce, "--at=+5m", "--id=a").err());
       assertContains("next run", run(rig, produce, "--cron=@yearly", "--id=b").err());
-      rig.ok("produce", "mails", "--file", two, "--at=+5m");
+      String json = rig.ok("produce", "mails", "--file", two, "--at=+5m", "--output=json");
+      assertContains("\"partitions\":[],\"dueTime\"", json);
       rig.ok("produce", "mails.later", "--file", one, "--at=+5m", "--id=c");
       assertFails("one job", rig.run("produce", "mails", "--file", two, "--at=+5m", "--id=d"));
       Poll.await(() -> rig.ok("group", "describe", "mails").contains("0 failed, 6 delayed"));
