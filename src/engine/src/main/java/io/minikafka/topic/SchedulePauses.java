@@ -81,7 +81,7 @@ public final class SchedulePauses {
 
   /** What to do about a schedule that was paused because records were lost. */
   public static String resumeAdvice(String name) {
-    return "check 'minikafka schedule jobs %s', and then run 'minikafka schedule resume %s'"
+    return "check 'minikafka schedule jobs %s', register missing recurring jobs again, and then run 'minikafka schedule resume %s'"
         .formatted(name, name);
   }
 

@@ -96,6 +96,22 @@ class ScheduleRestoreTest extends UndoRig {
   }
 
   @Test
+  void aRecurringJobRunsOnceForTheTimeOfItsDeletionAndContinues() throws Exception {
+    restore(UNDELETE);
+    byte[] name = "tick".getBytes(UTF_8);
+    var job = new ProducerRecord<>("t", 0, nowMs + DELAY_MS / 4, name, name);
+    job.headers().add("minikafka.cron", "@yearly".getBytes(UTF_8));
+    producer.send(job).get();
+    delete("t");
+    broker.moveClock(DELAY_MS);
+
+    restore(UNDELETE);
+
+    awaitJobs("delivered", "tick", "waiting");
+    await(() -> status("t").nextDueMs().orElse(0) > nowMs + DELAY_MS);
+  }
+
+  @Test
   void anOrdinaryTopicDoesNotReplaceASchedule() throws Exception {
     broker.createTopic("t", 1);
     schedule("stranded", nowMs);

@@ -246,6 +246,15 @@ public final class JobLookup {
             .toList());
   }
 
+  /** Whether a selected version belongs to a recurring job whose next run is not selected. */
+  public boolean missesNextRun() {
+    return selection instanceof JobSelection.Versions(List<Position> jobs, long _)
+        && byKey.values().stream()
+            .map(history -> history.status((_, _) -> false))
+            .filter(newest -> newest.state() == State.WAITING && newest.recurrence().isPresent())
+            .anyMatch(newest -> !jobs.contains(newest.job().orElseThrow()));
+  }
+
   private ScheduledJobStatus status(int index, FinishedJobs finished) {
     ScheduledJobStatus newest = histories.get(index).status(finished);
     if (selection instanceof JobSelection.Versions(List<Position> jobs, long _)

@@ -99,9 +99,8 @@ public final class ScheduleWarnings {
   /** Call it before the repair. */
   public List<String> ofRepair(String name) {
     return schedule(name)
-        .filter(one -> one.entry().own().deliversJobs())
         .map(_ ->
-            "a repair can remove cancellations, so it pauses the schedule; "
+            "a repair can remove cancellations and end recurring jobs, so it pauses the schedule; "
                 + SchedulePauses.resumeAdvice(name))
         .stream()
         .toList();

@@ -122,6 +122,8 @@ class ScheduleFaultsTest {
     assertFalse(jobs.status("later").paused());
     repair(false);
     assertTrue(jobs.status("later").paused());
+    var warnings = broker.controls().topics().scheduleWarnings(Caller.BROKER).ofRepair("later");
+    assertTrue(warnings.toString().contains("recurring jobs"), "also while it is paused");
     jobs.awaitNextDue("later", nowMs);
     assertEquals(List.of(), jobs.read("jobs"));
   }

@@ -3,6 +3,7 @@ package io.minikafka.frontend.grpc;
 import static io.minikafka.broker.schedule.TestJobs.TARGET;
 import static io.minikafka.topic.Fixtures.done;
 import static io.minikafka.topic.Fixtures.refused;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,9 +20,11 @@ import io.minikafka.caller.Caller;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.suite.Extended;
+import io.minikafka.suite.Poll;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,6 +82,27 @@ class JobCopiesTest {
     }
     done(resend(WAITING_OFFSET, "other"));
     assertEquals(List.of(waiting, waiting), jobs.read("other"));
+  }
+
+  @Test
+  void aResendDoesNotLeaveOutARecurringJobThatHasRunSinceItsPreview() throws Exception {
+    try (var producer = broker.producer()) {
+      var job = new ProducerRecord<>("later", 0, nowMs, new byte[] {'r'}, new byte[] {'v'});
+      job.headers().add("minikafka.cron", "@yearly".getBytes(UTF_8));
+      producer.send(job).get();
+    }
+    Poll.await(() -> jobs.read("later").size() == WAITING_OFFSET + 3);
+    var previewed = RecordServiceResendRequest.newBuilder().setTopic("other");
+    previewed
+        .getSearchBuilder()
+        .setTopic("later")
+        .addRangesBuilder()
+        .setToOffset(WAITING_OFFSET + 2);
+
+    assertTrue(refused(calls.resend(previewed.build()).join()).message().contains("pause"));
+    assertEquals(List.of(), jobs.read("other"));
+
+    assertEquals(2, done(resendAll("later", "other")).getSentCount());
   }
 
   @Test

@@ -165,13 +165,29 @@ public final class ScheduleAdministration {
   public CompletableFuture<Result<List<Original>>> waitingAmong(
       Caller caller, String name, List<Original> records) {
     var versions = records.stream().map(one -> new Position(one.timestamp(), one.offset()));
-    return describeJobs(caller, name, new JobSelection.Versions(versions.toList(), 0))
+    var selection = new JobSelection.Versions(versions.toList(), 0);
+    return withLookup(
+            caller, locate(name, TopicPrecondition.NONE), selection, this::describeForCopy)
         .thenApply(result ->
             result.map(statuses ->
                 IntStream.range(0, records.size())
                     .filter(i -> statuses.get(i).state() == ScheduledJobStatus.State.WAITING)
                     .mapToObj(records::get)
                     .toList()));
+  }
+
+  /** Each run replaces a recurring job, so a copy that began earlier would leave the job out. */
+  private CompletableFuture<Result<List<ScheduledJobStatus>>> describeForCopy(
+      Target schedule, JobLookup lookup) {
+    return then(
+        describe(schedule, lookup),
+        statuses ->
+            schedule.topic().entry().own().deliversJobs() && lookup.missesNextRun()
+                ? Result.refusedFuture(
+                    BrokerError.STATE_MOVED,
+                    "a recurring job of schedule '%s' has run or changed; pause that schedule, and select its jobs again"
+                        .formatted(schedule.topic().name()))
+                : completedFuture(Result.done(statuses)));
   }
 
   private CompletableFuture<Result<List<ScheduledJobStatus>>> describe(
