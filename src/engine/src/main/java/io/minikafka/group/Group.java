@@ -90,8 +90,10 @@ public abstract class Group extends Timed {
 
   /** Its configs outlive the group, but a pause would stop the next group of this name. */
   public void deleteRecord(EventContext context) {
-    if (table.config(name).isPaused()) {
-      setPaused(context, false);
+    Map<GroupConfigKey, String> values = new HashMap<>(table.config(name).overrides());
+    var own = List.of(GroupConfigKey.SHARE_PAUSED_AT_MS, GroupConfigKey.UNCOPIED_UNTIL_MS);
+    if (values.keySet().removeAll(own)) {
+      context.writeConfig(name, values);
     }
     context.delete(saved.key());
   }

@@ -134,8 +134,7 @@ public final class NeededOffsets {
   }
 
   private void addPositions(Group group, Reason reason) {
-    GroupConfig config = table.config(group.name);
-    boolean needsOriginals = !config.deadLetterTopic().isEmpty() && !config.deadLetterCopies();
+    boolean needsOriginals = mayHaveUncopiedLetters(group);
     for (UUID topic : group.offsets.topicIds()) {
       for (PartitionId id : byTopic.getOrDefault(topic, List.of())) {
         group
@@ -149,6 +148,15 @@ public final class NeededOffsets {
         }
       }
     }
+  }
+
+  /** The letters from before a change of the config count until they expire or are all gone. */
+  private boolean mayHaveUncopiedLetters(Group group) {
+    GroupConfig config = table.config(group.name);
+    return config.writesUncopiedLetters()
+        || (nowMs - config.uncopiedUntilMs() < FAILED_JOBS.toMillis()
+            && group.offsets.failed.partitions().stream()
+                .anyMatch(id -> group.offsets.head(id).isEmpty()));
   }
 
   private void addUndo(Group group) {

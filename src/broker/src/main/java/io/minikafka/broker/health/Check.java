@@ -19,6 +19,7 @@ public enum Check {
   QUEUES("recover/alerts.md#minikafkaqueuejobsfailed"),
   TRANSACTIONS("develop/transactions.md#inspect-and-abort"),
   DEAD_LETTERS("recover/alerts.md#minikafkadeadlettersblocked"),
+  FINISHED_JOBS("develop/topics.md#delete-finished-jobs"),
   SCHEDULES("recover/alerts.md#minikafkaschedulelate"),
   CLIENTS("operate/bucket-cluster.md#client-settings"),
   AUTHENTICATION("operate/security.md#authentication"),

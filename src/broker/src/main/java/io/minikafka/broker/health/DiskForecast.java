@@ -4,10 +4,8 @@ import static io.minikafka.security.acl.Operation.DESCRIBE_CONFIGS;
 import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.Counted;
-import io.minikafka.PartitionId;
 import io.minikafka.broker.HealthSources;
 import io.minikafka.broker.topics.JobWarnings;
-import io.minikafka.group.NeededOffsets.Need;
 import io.minikafka.membership.Capacity;
 import io.minikafka.membership.ClusterStatus;
 import io.minikafka.partition.AppendTimeLookup;
@@ -24,10 +22,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -64,22 +59,7 @@ record DiskForecast(HealthSources sources, boolean hasBucket, Access access, Job
     }
   }
 
-  /** Also reports what {@link FinishedJobChecks} finds, which decides how a queue grows. */
   List<Finding> check(ClusterStatus status) throws IOException {
-    List<Topic> queues =
-        sources.topics().stream().filter(topic -> !topic.finishedMs().isEmpty()).toList();
-    Map<PartitionId, Long> finishedMs = new HashMap<>();
-    queues.forEach(topic -> finishedMs.putAll(topic.finishedMs()));
-    Optional<List<Need>> needs = jobs.neededOffsets(finishedMs).join();
-    List<Finding> found = new ArrayList<>(forecast(status));
-    found.addAll(
-        needs.isPresent()
-            ? new FinishedJobChecks(access, sources.now().toEpochMilli()).check(queues, needs.get())
-            : List.of(Check.RETENTION.unchecked("the group coordinator does not respond")));
-    return found;
-  }
-
-  private List<Finding> forecast(ClusterStatus status) throws IOException {
     if (status.bucket().isPresent()) {
       return List.of();
     }
@@ -137,12 +117,16 @@ record DiskForecast(HealthSources sources, boolean hasBucket, Access access, Job
         .about(name);
   }
 
-  /** A shorter local retention only moves records to the bucket. */
+  /** Only a shorter {@code retention.ms} can delete jobs that have not run. */
   private String fix(Topic topic) {
     String shorten =
-        "Add space, or run 'minikafka topic alter %s --config %sretention.ms=TIME'."
-            .formatted(topic.name(), isTiered(topic) ? "local." : "");
-    return isTiered(topic) ? shorten : StorageChecks.freeSpace(jobs, List.of(topic), shorten);
+        "Add space, or run 'minikafka topic alter " + topic.name() + " --config %s=TIME'.";
+    if (isTiered(topic)) {
+      return shorten.formatted("local.retention.ms");
+    }
+    return topic.finishedMs().isEmpty()
+        ? StorageChecks.freeSpace(jobs, List.of(topic), shorten.formatted("retention.ms"))
+        : shorten.formatted("retention.finished.ms");
   }
 
   private boolean isTiered(Topic topic) {

@@ -4,6 +4,7 @@ import static io.minikafka.security.acl.Operation.DESCRIBE;
 import static io.minikafka.security.acl.Operation.DESCRIBE_CONFIGS;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.minikafka.PartitionId;
 import io.minikafka.Timers;
 import io.minikafka.audit.Audit;
 import io.minikafka.broker.BrokerDescription;
@@ -14,6 +15,7 @@ import io.minikafka.broker.SingleNodeAdministration;
 import io.minikafka.broker.schedule.ScheduleStatus;
 import io.minikafka.broker.topics.JobWarnings;
 import io.minikafka.caller.Caller;
+import io.minikafka.group.NeededOffsets.Need;
 import io.minikafka.membership.ClusterStatus;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
@@ -25,6 +27,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,6 +86,7 @@ public final class Doctor {
     add(Check.TRANSACTIONS, clients::transactions);
     add(Check.CLIENTS, ifAllowed(DESCRIBE, clients::connections));
     add(Check.DEAD_LETTERS, ifAllowed(DESCRIBE, own), _ -> clients.deadLetters());
+    checkFinishedJobs();
     checkSchedules(own);
     add(Check.BACKUP, ifAllowed(DESCRIBE, own), _ -> StorageChecks.backup(controls, sources));
 
@@ -133,6 +137,26 @@ public final class Doctor {
         Check.LIMITS,
         ifAllowed(DESCRIBE, () -> sources.highLimits().thenApply(Result::done)),
         high -> LimitChecks.check(high, sources.readings(), access));
+  }
+
+  private void checkFinishedJobs() {
+    List<Topic> queues =
+        sources.topics().stream().filter(topic -> !topic.finishedMs().isEmpty()).toList();
+    if (queues.isEmpty()) {
+      return;
+    }
+    Map<PartitionId, Long> finishedMs = new HashMap<>();
+    queues.forEach(topic -> finishedMs.putAll(topic.finishedMs()));
+    Result<List<Need>> unknown =
+        Result.refused(
+            BrokerError.COORDINATOR_UNAVAILABLE, "the group coordinator does not respond");
+    add(
+        Check.FINISHED_JOBS,
+        () ->
+            jobs()
+                .neededOffsets(finishedMs)
+                .thenApply(found -> found.map(Result::done).orElse(unknown)),
+        needs -> new FinishedJobChecks(access, sources.now().toEpochMilli()).check(queues, needs));
   }
 
   private void checkSchedules(Source<HealthSources> own) {

@@ -31,7 +31,8 @@ import java.util.stream.Stream;
  * that it will soon delete. Blocks.
  */
 record FinishedJobChecks(Access access, long nowMs) {
-  private static final String PAGE = "develop/topics.md#delete-finished-jobs";
+  private static final String SETTLE_FAILED =
+      "Run 'minikafka group redrive GROUP', or 'group purge GROUP --failed'.";
   private static final Duration LAST_WEEK = Duration.ofDays(7);
 
   /** Fewer records take too little space to be worth an operator's time. */
@@ -74,7 +75,7 @@ record FinishedJobChecks(Access access, long nowMs) {
 
   private Finding kept(Topic topic, Need need) {
     Cause cause = cause(need);
-    return Check.RETENTION.risky(
+    return Check.FINISHED_JOBS.risky(
         "Topic %s keeps many records beyond its retention.finished.ms, because %s."
             .formatted(topic.name(), cause.why.replace("GROUP", Echo.of(need.group()))),
         cause.fix);
@@ -95,14 +96,11 @@ record FinishedJobChecks(Access access, long nowMs) {
           new Cause(
               "group GROUP has no offset in partition " + need.partition().partition(),
               "Start it, " + delete);
-      case FAILED ->
-          new Cause(
-              "queue GROUP has a failed job at " + at,
-              "Run 'minikafka group redrive GROUP', or 'group purge GROUP --failed'.");
+      case FAILED -> new Cause("queue GROUP has a failed job at " + at, SETTLE_FAILED);
       case NO_COPIES ->
           new Cause(
-              "the dead letters of queue GROUP are not copies",
-              "Send them back, and set the group's errors.deadletterqueue.copy.record.enable to true.");
+              "queue GROUP has or writes dead letters that are not copies",
+              "Set the group's errors.deadletterqueue.copy.record.enable to true, and send back or purge its letters.");
       case UNDO ->
           new Cause(
               "the last reset of group GROUP can still be undone",
@@ -122,19 +120,19 @@ record FinishedJobChecks(Access access, long nowMs) {
   }
 
   private Finding expiring(Topic topic, Need need) {
-    return Check.RETENTION.risky(
+    return Check.FINISHED_JOBS.risky(
         "Queue %s has failed jobs in topic %s that can be deleted in %s."
             .formatted(
                 Echo.of(need.group()),
                 topic.name(),
                 Amounts.duration(Duration.ofMillis(Math.max(0, need.untilMs() - nowMs)))),
-        "Run 'minikafka group redrive GROUP', or 'group purge GROUP --failed'.");
+        SETTLE_FAILED);
   }
 
   private Stream<Finding> shown(Finding finding, Topic topic, Need need) {
     boolean visible =
         access.seesTopic(topic.name())
             && (need.group().isEmpty() || access.allows(DESCRIBE, GROUP, need.group()));
-    return finding.about(topic.name()).see(PAGE).shownTo(access, visible);
+    return finding.about(topic.name()).shownTo(access, visible);
   }
 }

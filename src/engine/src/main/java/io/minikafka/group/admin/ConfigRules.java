@@ -3,6 +3,7 @@ package io.minikafka.group.admin;
 import io.minikafka.group.Checks;
 import io.minikafka.group.EventContext;
 import io.minikafka.group.Footprint;
+import io.minikafka.group.Group;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.result.GroupResult;
@@ -27,6 +28,11 @@ final class ConfigRules {
     alter.set().forEach((key, value) -> values.put(key, key.canonical(value)));
     if (values.keySet().stream().noneMatch(GroupConfigKey::controlsDeadLetters)) {
       values.remove(GroupConfigKey.DEAD_LETTER_USER);
+    }
+    if (before.writesUncopiedLetters()
+        && !before.withOverrides(values).writesUncopiedLetters()
+        && context.table.group(name).filter(Group::isShareGroup).isPresent()) {
+      values.put(GroupConfigKey.UNCOPIED_UNTIL_MS, String.valueOf(context.wallMs));
     }
     GroupConfig after = before.withOverrides(values);
     if (Checks.refused(context, alter.ticket(), check(name, before, after))) {

@@ -19,6 +19,7 @@ import static io.minikafka.group.config.GroupConfigKey.SHARE_RENEW_ACKNOWLEDGE_E
 import static io.minikafka.group.config.GroupConfigKey.SHARE_RETRY_BACKOFF_MAX_MS;
 import static io.minikafka.group.config.GroupConfigKey.SHARE_RETRY_BACKOFF_MS;
 import static io.minikafka.group.config.GroupConfigKey.SHARE_SESSION_TIMEOUT_MS;
+import static io.minikafka.group.config.GroupConfigKey.UNCOPIED_UNTIL_MS;
 
 import io.minikafka.caller.Caller;
 import java.time.Duration;
@@ -156,6 +157,16 @@ public record GroupConfig(
     return Boolean.parseBoolean(value(DEAD_LETTER_COPY));
   }
 
+  /** Whether new dead letters hold only a position, and so depend on their originals. */
+  public boolean writesUncopiedLetters() {
+    return !deadLetterTopic().isEmpty() && !deadLetterCopies();
+  }
+
+  /** When {@link #writesUncopiedLetters} last became false, on the wall clock; otherwise 0. */
+  public long uncopiedUntilMs() {
+    return Long.parseLong(value(UNCOPIED_UNTIL_MS));
+  }
+
   /** Who last changed the dead-letter configs; empty if no ACLs applied to that user. */
   public Optional<Caller> deadLetterUser() {
     String user = value(DEAD_LETTER_USER);
@@ -207,7 +218,8 @@ public record GroupConfig(
           SHARE_PAUSED_AT_MS,
           DEAD_LETTER_TOPIC,
           DEAD_LETTER_COPY,
-          DEAD_LETTER_USER ->
+          DEAD_LETTER_USER,
+          UNCOPIED_UNTIL_MS ->
           Optional.empty();
       default -> Optional.of("group." + key.key());
     };

@@ -27,13 +27,16 @@ public final class GroupConfigCodec {
   public static final Codec<Map<GroupConfigKey, String>> VALUES =
       Messages.of(GroupConfigCodec::toMap, field("configs", list(ENTRY), GroupConfigCodec::toList));
 
-  private static final GroupConfigKey IN_HEADER = GroupConfigKey.COMMIT_DURABILITY;
+  private static final List<GroupConfigKey> IN_HEADERS =
+      List.of(GroupConfigKey.COMMIT_DURABILITY, GroupConfigKey.UNCOPIED_UNTIL_MS);
 
   private GroupConfigCodec() {}
 
   public static List<Header> headers(Map<GroupConfigKey, String> values) {
-    String value = values.get(IN_HEADER);
-    return value == null ? List.of() : List.of(Header.of(IN_HEADER.key(), value.getBytes(UTF_8)));
+    return IN_HEADERS.stream()
+        .filter(values::containsKey)
+        .map(key -> Header.of(key.key(), values.getOrDefault(key, "").getBytes(UTF_8)))
+        .toList();
   }
 
   /** Ignores names and values that only a later release knows. */
@@ -42,9 +45,9 @@ public final class GroupConfigCodec {
     Map<GroupConfigKey, String> all = new HashMap<>(values);
     for (Header header : headers) {
       String value = header.value().map(bytes -> new String(bytes.toArray(), UTF_8)).orElse("");
-      if (header.key().equals(IN_HEADER.key()) && IN_HEADER.valueError(value).isEmpty()) {
-        all.put(IN_HEADER, value);
-      }
+      GroupConfigKey.ofStored(header.key())
+          .filter(key -> IN_HEADERS.contains(key) && key.valueError(value).isEmpty())
+          .ifPresent(key -> all.put(key, value));
     }
     return all;
   }
@@ -63,7 +66,7 @@ public final class GroupConfigCodec {
 
   private static List<Entry> toList(Map<GroupConfigKey, String> values) {
     return values.entrySet().stream()
-        .filter(entry -> entry.getKey() != IN_HEADER)
+        .filter(entry -> !IN_HEADERS.contains(entry.getKey()))
         .sorted(Map.Entry.comparingByKey())
         .map(entry -> new Entry(entry.getKey().key(), entry.getValue()))
         .toList();

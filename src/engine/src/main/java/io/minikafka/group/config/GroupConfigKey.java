@@ -134,11 +134,13 @@ public enum GroupConfigKey {
       new Values(Type.STRING, "empty, or USER@HOST", text -> text.isEmpty() || text.contains("@")),
       "Whose permissions apply to dead letters. Empty for a user without restrictions."),
   /** Set by a pause, hidden from clients, and deleted with the group. */
-  SHARE_PAUSED_AT_MS(
-      "share.paused.at.ms",
+  SHARE_PAUSED_AT_MS("share.paused.at.ms", "0", Values.TIME, "When the share group was paused."),
+  /** Set by the broker, hidden from clients, and deleted with the group. */
+  UNCOPIED_UNTIL_MS(
+      "errors.deadletterqueue.uncopied.until.ms",
       "0",
-      new Values(Type.STRING, "ms since the epoch", text -> text.matches("-?[0-9]{1,18}")),
-      "When the share group was paused.");
+      Values.TIME,
+      "When the share group stopped writing dead letters that are not copies.");
 
   /** The type of a value. */
   public enum Type {
@@ -172,6 +174,9 @@ public enum GroupConfigKey {
             "true or false",
             text -> text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false"));
 
+    static final Values TIME =
+        new Values(Type.STRING, "ms since the epoch", text -> text.matches("-?[0-9]{1,18}"));
+
     static Values between(int min, int max) {
       return new Values(
           Type.INT,
@@ -189,7 +194,7 @@ public enum GroupConfigKey {
   }
 
   public boolean isHidden() {
-    return this == DEAD_LETTER_USER || this == SHARE_PAUSED_AT_MS;
+    return this == DEAD_LETTER_USER || this == SHARE_PAUSED_AT_MS || this == UNCOPIED_UNTIL_MS;
   }
 
   /** Whether release 0.12.0 cannot read it, so that it needs a finalized upgrade. */

@@ -81,7 +81,7 @@ final class Attention {
       case AUDIT -> section("Audit");
       case BUCKET -> section("Bucket");
       case BACKUP -> section(finding.getPage().endsWith("backup.md") ? "Backup" : "Bucket");
-      case DISK, RETENTION ->
+      case DISK, RETENTION, FINISHED_JOBS ->
           name.isEmpty()
               ? Link.to("Largest topics", Url.of("topics").with("sort", "-size"))
               : Link.to("Topic", Urls.topic(name, ""));

@@ -41,6 +41,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Single cases of {@code retention.finished.ms}; see also {@link FinishedJobSimulationTest}. */
 @Extended
@@ -76,6 +78,67 @@ class FinishedJobRetentionTest {
       rig.pass();
     }
     assertEquals(2, rig.partition(0).maintenance().segments(0, 100).size());
+  }
+
+  @Test
+  void steadyQueueWithDefaultSegmentsKeepsLittleMoreThanItsLimit() throws Exception {
+    start(LIMIT, "7d");
+    for (int day = 1; day <= 20; day++) {
+      rig.send(1);
+      assertEquals(1, rig.work("g", _ -> Action.FINISH));
+      skip.accept(Duration.ofDays(1).plusMinutes(1));
+      long tooOld = Math.max(0, day - 6);
+      await(() -> {
+        rig.pass();
+        return rig.start(0) >= tooOld;
+      });
+      assertEquals(tooOld, rig.start(0));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"copy.record.enable=true", "topic.name="})
+  void lettersWithoutCopiesKeepTheirOriginalsAfterAChangeOfTheGroup(String change)
+      throws Exception {
+    start(LIMIT, "1d", "segment.bytes", "1024");
+    failOneWithoutACopy();
+    configureLetters(change);
+    skip = rig.broker.restartWithSkippingTime();
+
+    skip.accept(Duration.ofDays(29));
+    rig.pass();
+    assertEquals(0, rig.start(0));
+    await(() -> {
+      skip.accept(Duration.ofDays(2));
+      rig.pass();
+      return rig.start(0) == 20;
+    });
+  }
+
+  @Test
+  void originalsGoOnceTheEarlierLettersAreDismissed() throws Exception {
+    start(LIMIT, "0", "segment.bytes", "1024");
+    failOneWithoutACopy();
+    configureLetters("copy.record.enable=true");
+    value(rig.queues().dismiss(Access.UNRESTRICTED, "g", Optional.empty(), false));
+    await(() -> {
+      rig.pass();
+      return rig.start(0) == 20;
+    });
+  }
+
+  private void failOneWithoutACopy() throws Exception {
+    rig.broker.createTopic("dlq.t", 1, "errors.deadletterqueue.group.enable", "true");
+    configureLetters("topic.name=dlq.t");
+    sendAndFailOne();
+    await(() -> rig.queues().written() == 1);
+    // A pass waits until the group has stored the letter.
+    rig.pass();
+  }
+
+  private void configureLetters(String config) throws Exception {
+    String[] parts = config.split("=", -1);
+    rig.configure("g", Map.of("errors.deadletterqueue." + parts[0], parts[1]));
   }
 
   @Test
@@ -286,7 +349,7 @@ class FinishedJobRetentionTest {
   }
 
   private List<String> findings() {
-    return new Doctor(rig.broker.controls(), Access.UNRESTRICTED, Check.RETENTION::equals)
+    return new Doctor(rig.broker.controls(), Access.UNRESTRICTED, Check.FINISHED_JOBS::equals)
         .check(Optional.empty(), Optional.empty(), true).join().findings().stream()
             .map(Finding::message)
             .toList();

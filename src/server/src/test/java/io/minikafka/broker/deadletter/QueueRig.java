@@ -74,10 +74,14 @@ final class QueueRig implements AutoCloseable {
     }
   }
 
+  void configure(String group, Map<String, String> configs) throws Exception {
+    var groups = broker.controls().groups().configs();
+    value(groups.update(Access.UNRESTRICTED, Caller.BROKER, group, configs, List.of(), false));
+  }
+
   void declare(String group, Map<String, String> configs) throws Exception {
     if (!configs.isEmpty()) {
-      var groups = broker.controls().groups().configs();
-      value(groups.update(Access.UNRESTRICTED, Caller.BROKER, group, configs, List.of(), false));
+      configure(group, configs);
     }
     Optional<OffsetReset> earliest = Optional.of(new OffsetReset.Earliest());
     value(broker.controls().resets().startQueue(Caller.BROKER, group, TOPIC, earliest, false));

@@ -370,6 +370,15 @@ class DoctorTest {
   }
 
   @Test
+  void theForecastAdvisesAQueueToDeleteOnlyFinishedJobs() throws Exception {
+    broker = EmbeddedBroker.start(data);
+    broker.createTopic("orders", 1, "retention.finished.ms", "30d");
+    produce("orders", 4);
+    broker.moveClock(DAY_MS / 2);
+    assertTrue(forecast().contains("orders --config retention.finished.ms=TIME"), forecast());
+  }
+
+  @Test
   void theForecastNamesTheQueuesThatARetentionWouldHarmOnlyToThoseWhoMaySeeThem() throws Exception {
     broker = EmbeddedBroker.start(data);
     broker.createTopic("orders", 1);
