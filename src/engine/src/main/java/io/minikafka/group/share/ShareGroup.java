@@ -1,6 +1,7 @@
 package io.minikafka.group.share;
 
 import io.minikafka.PartitionId;
+import io.minikafka.TopicIds;
 import io.minikafka.group.Checks;
 import io.minikafka.group.EventContext;
 import io.minikafka.group.Group;
@@ -217,6 +218,10 @@ final class ShareGroup extends Group {
         .anyMatch(topic -> changes.containsKey(topic.name()))) {
       new StartOffsets(context, this).startAddedPartitions();
     }
+    if (config().isPaused() && changes.containsKey(name) && hasOnlyNewQueue()) {
+      // The pause was meant for a deleted queue of this name.
+      setPaused(context, false);
+    }
     new StartOffsets(context, this).startAwaitedTopics(changes.keySet());
     members().stream()
         .flatMap(member -> member.topics().stream())
@@ -228,6 +233,16 @@ final class ShareGroup extends Group {
           // These workers get no assignment. They look up their topic for each fetch.
           new DeliveryRules(context, this).stopWaiting(Worker::hasToken);
         });
+  }
+
+  /** Whether the group has no offsets, and a queue has its name. A restored one keeps its pause. */
+  private boolean hasOnlyNewQueue() {
+    return offsets.topicIds().isEmpty()
+        && table
+            .topics
+            .named(name)
+            .filter(topic -> topic.isQueue() && !TopicIds.isRestored(topic.id()))
+            .isPresent();
   }
 
   /**

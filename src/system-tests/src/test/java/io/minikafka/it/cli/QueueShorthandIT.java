@@ -3,6 +3,7 @@ package io.minikafka.it.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.app.EmbeddedBroker;
@@ -11,6 +12,7 @@ import io.minikafka.it.fixture.CommandLineRig;
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.it.fixture.SharedRig;
 import io.minikafka.it.storage.StoredFormatsIT;
+import io.minikafka.suite.Slow;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,10 +24,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,12 +74,45 @@ class QueueShorthandIT {
       post("topics/mails.later/records?key=k", "delayed");
       assertEquals("delayed", runJob("mails"));
 
+      ok("group pause mails");
       Launcher.Result preview = run("topic delete mails --dry-run");
       assertLinesMatch(
           List.of("would delete mails.later with .*", "would delete mails with .*"),
           preview.out().lines().toList());
       assertFalse(preview.err().contains("does not exist"), preview::err);
       assertEquals("deleted mails.later\ndeleted mails\n", ok("topic delete mails --yes"));
+    }
+  }
+
+  @Test
+  void aNewQueueLeavesThePauseOfAGroupThatHasAnotherTopic() throws Exception {
+    ok("topic create other");
+    post("topics/other/records", "job");
+    assertEquals("job", runJob("mails", "other"));
+    ok("group pause mails");
+    ok(CREATE);
+    assertTrue(new JsonObject(rig.broker().body("/v1/groups/mails")).getBoolean("paused"));
+  }
+
+  @Slow
+  @Test
+  void atTheLimitOfSchedulesNothingIsCreated() throws Exception {
+    var small = List.of("env", "JAVA_OPTS=-XX:MaxRAM=256m");
+    try (var broker = BrokerProcess.startBy(small, dir.resolve("data"));
+        var kafka = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + broker.port()))) {
+      address = " --admin 127.0.0.1:" + broker.httpPort();
+      var target = Map.of("schedule.target.topic", "other");
+      var tooMany =
+          IntStream.range(0, 200)
+              .mapToObj(i -> new NewTopic("s" + i, 1, (short) 1).configs(target));
+      assertThrows(ExecutionException.class, kafka.createTopics(tooMany.toList()).all()::get);
+      List<String> before = topics();
+      assertFails("schedules; delete one", run(CREATE));
+      assertFails("schedules; delete one", apply(FILE, ""));
+      assertEquals(before, topics());
+
+      ok("topic delete %s --yes".formatted(before.getFirst()));
+      ok(CREATE);
     }
   }
 
@@ -247,6 +285,7 @@ class QueueShorthandIT {
     }
   }
 
+  @Slow
   @Test
   void theDocumentedRightsAreEnoughAndEachIsCheckedFirst() throws Exception {
     Path password = Files.writeString(dir.resolve("password"), "a long password");
@@ -315,7 +354,12 @@ class QueueShorthandIT {
   }
 
   private String runJob(String group) throws Exception {
-    var job = post("groups/%s/topics/mails/next?wait=30s".formatted(group), "");
+    return runJob(group, "mails");
+  }
+
+  private String runJob(String group, String topic) throws Exception {
+    var job = post("groups/%s/topics/%s/next?wait=30s".formatted(group, topic), "");
+    assertEquals(200, job.statusCode());
     post("receipts/" + job.headers().firstValue("Minikafka-Receipt").orElseThrow() + "/accept", "");
     return job.body();
   }
