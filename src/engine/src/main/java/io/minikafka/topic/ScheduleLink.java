@@ -21,19 +21,15 @@ public record ScheduleLink(String queue, String schedule) {
 
   /** Empty if the topic names no schedule. */
   public static Optional<ScheduleLink> of(TopicEntry topic) {
-    return of(topic.name(), topic.own());
-  }
-
-  private static Optional<ScheduleLink> of(String topic, TopicSettings own) {
-    return Optional.ofNullable(own.own().get(SCHEDULE_TOPIC))
+    return Optional.ofNullable(topic.own().own().get(SCHEDULE_TOPIC))
         .filter(schedule -> !schedule.isEmpty())
-        .map(schedule -> new ScheduleLink(topic, schedule));
+        .map(schedule -> new ScheduleLink(topic.name(), schedule));
   }
 
   /** Checks the configs of a new or changed topic. {@link SettingKey} refuses internal names. */
-  public static Optional<Refusal> check(String topic, TopicSettings own) {
-    return of(topic, own)
-        .flatMap(link -> link.conflict(own))
+  static Optional<Refusal> check(TopicEntry topic) {
+    return of(topic)
+        .flatMap(link -> link.conflict(topic.own()))
         .map(message -> Refusal.invalid("settings." + CONFIG, message));
   }
 

@@ -81,6 +81,10 @@ public final class ScheduleRules {
       Optional<TopicSettings> before,
       Supplier<Map<String, TopicEntry>> allTopics,
       int limit) {
+    Optional<Refusal> linkError = ScheduleLink.check(entry);
+    if (linkError.isPresent()) {
+      return linkError;
+    }
     boolean isSchedule = entry.own().isSchedule();
     if (before.filter(TopicSettings::isSchedule).isPresent() && !isSchedule) {
       return invalid(

@@ -18,7 +18,6 @@ import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.acl.Access;
 import io.minikafka.topic.DynamicDefaults;
-import io.minikafka.topic.ScheduleLink;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
@@ -185,7 +184,7 @@ public final class TopicAdministration {
                 validateOnly,
                 () -> null,
                 entry -> change.applied(event -> TopicChangeEvents.describe(event, null, entry)),
-                checkLinks(caller, name, TopicSettings.NONE, settings)
+                checkLinks(caller, name, settings)
                     .compose(_ -> topics.create(name, partitions, settings, validateOnly))));
   }
 
@@ -507,7 +506,7 @@ public final class TopicAdministration {
         name,
         validateOnly,
         before ->
-            checkLinks(caller, name, ownSettings(name), changes)
+            checkLinks(caller, name, changes)
                 .compose(_ ->
                     mayConvert
                         ? alterOrConvert(name, expected, changes, validateOnly, before)
@@ -720,24 +719,11 @@ public final class TopicAdministration {
                 value, scheduleWarnings.apply(value), undoWarning.toString(), hasHistory()));
   }
 
-  /**
-   * Checks what concerns a schedule's target or a queue's schedule. Other invalid changes pass,
-   * because {@link Topics} refuses them.
-   */
-  private Result<Boolean> checkLinks(
-      Caller caller, String name, TopicSettings before, List<SettingChange> changes) {
+  private Result<Boolean> checkLinks(Caller caller, String name, List<SettingChange> changes) {
     return new ScheduleRights(topics, accessOf(caller))
         .check(name, changes)
-        .or(() ->
-            before.with(changes) instanceof Result.Done<TopicSettings>(var after)
-                ? ScheduleLink.check(name, after)
-                : Optional.empty())
         .map(Result::<Boolean>refused)
         .orElse(Result.done(true));
-  }
-
-  private TopicSettings ownSettings(String name) {
-    return topics.topic(name).map(topic -> topic.entry().own()).orElse(TopicSettings.NONE);
   }
 
   private Access accessOf(Caller caller) {
