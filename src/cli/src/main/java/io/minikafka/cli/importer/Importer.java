@@ -209,13 +209,20 @@ final class Importer {
             .ignored()
             .forEach(name -> ignored.computeIfAbsent(name, _ -> new ArrayList<>()).add(topic)));
     ignored.forEach((name, users) ->
-        report.note(
-            (name.equals("remote.storage.enable")
-                    ? "%s is not copied: all records stay on the target's disk unless it has a bucket (%s)"
-                    : TopicConfig.VALIDATIONS.contains(name)
-                        ? "%s is not copied: it needs --from-registry and TopicNameStrategy (%s)"
-                        : "%s has no effect here and is not copied (%s)")
-                .formatted(name, Listing.of(users, 3))));
+        report.note("%s %s (%s)".formatted(name, notCopied(name), Listing.of(users, 3))));
+  }
+
+  private static String notCopied(String config) {
+    return switch (config) {
+      case "remote.storage.enable" ->
+          "is not copied: all records stay on the target's disk unless it has a bucket";
+      case "schedule.topic", "retention.finished.ms" ->
+          "is not copied: set it once the queue's workers have moved";
+      default ->
+          TopicConfig.VALIDATIONS.contains(config)
+              ? "is not copied: it needs --from-registry and TopicNameStrategy"
+              : "has no effect here and is not copied";
+    };
   }
 
   private void check(

@@ -13,6 +13,7 @@ import io.minikafka.kafkabatch.ImportRange;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.suite.Extended;
 import io.minikafka.suite.Poll;
+import io.minikafka.topic.ScheduleLink;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -203,6 +204,18 @@ class ImportTest {
 
     run("--exclude", schedule).expect(0);
     run("--exclude", schedule, "--verify").expect(0);
+  }
+
+  @Test
+  void aQueueArrivesWithoutItsScheduleAndKeepsItsFinishedJobs() throws Exception {
+    source.createTopic(topic, 1, "schedule.topic", "later", "retention.finished.ms", "7d");
+    write(source, first, "k=v");
+
+    run().expect(0, "schedule.topic is not copied: set it", "retention.finished.ms is not copied");
+    var copy = target.data().topics().topic(topic).orElseThrow();
+    assertEquals(Optional.empty(), ScheduleLink.of(copy.entry()));
+    assertEquals(Map.of(), copy.finishedMs());
+    run("--verify").expect(0);
   }
 
   @Test
