@@ -21,11 +21,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -66,7 +66,7 @@ final class FinishedJobSimulation implements AutoCloseable {
   private static final String AWAITED = "awaited";
   private static final String WITH_LETTERS = "letters";
 
-  private final Random random;
+  private final RandomGenerator random;
   private final UnaryOperator<List<Need>> rules;
   private final QueueRig rig;
   private final Consumer<Duration> skip;
@@ -74,9 +74,9 @@ final class FinishedJobSimulation implements AutoCloseable {
   private final List<Step> history = new ArrayList<>();
   private int groups;
 
-  FinishedJobSimulation(Path directory, long seed, UnaryOperator<List<Need>> rules)
+  FinishedJobSimulation(Path directory, RandomGenerator random, UnaryOperator<List<Need>> rules)
       throws Exception {
-    this.random = new Random(seed);
+    this.random = random;
     this.rules = rules;
     rig = new QueueRig(EmbeddedBroker.start(directory, "group.dead-letter-auto-create", "true"));
     skip = rig.broker.restartWithSkippingTime();
@@ -92,7 +92,7 @@ final class FinishedJobSimulation implements AutoCloseable {
   }
 
   /** The pass beside a step may see the state before it or the one after it. */
-  private void run(Step step) throws Exception {
+  void run(Step step) throws Exception {
     history.add(step);
     Set<Position> before = present(model.now());
     CompletableFuture<?> pass =
@@ -142,7 +142,7 @@ final class FinishedJobSimulation implements AutoCloseable {
                   .controls()
                   .topics()
                   .addPartitions(Caller.BROKER, TOPIC, Math.min(4, partitions + 1), false));
-      case WAIT -> waitDays(List.of(1, 2, 2, 4, 11).get(random.nextInt(5)));
+      case WAIT -> waitDays(List.of(11, 4, 1, 2, 2).get(random.nextInt(5)));
       case CRASH -> crash();
       default -> {
         if (!names.isEmpty()) {
