@@ -82,7 +82,10 @@ final class SteadyQueue implements Callable<Integer> {
         for (Future<?> send : sends) {
           send.get();
         }
-        done += worker.poll(Duration.ofMillis(100)).count();
+        // A poll takes about 500 jobs. With only one, a busy machine would build up a backlog.
+        do {
+          done += worker.poll(Duration.ofMillis(100)).count();
+        } while (done < sent && System.nanoTime() - began < SECONDS.toNanos(second));
         mostBytes = Math.max(mostBytes, volume.getTotalSpace() - volume.getUsableSpace());
       }
       System.out.printf("| %d | %,d | %,d | %d |%n", second, sent, done, mostBytes >> 20);
