@@ -253,7 +253,7 @@ public final class ProduceCommand extends BaseCommand implements Change {
             keepPartitions ? partitionCount : null,
             editor == null ? null : jobs::setDecodedValue);
     send(source.reportingOrigins(jobs::setOrigin)::next, jobs);
-    jobs.printOmitted();
+    jobs.reportOmitted();
   }
 
   private Source lines(InputStream in, LineRecords records) throws IOException {

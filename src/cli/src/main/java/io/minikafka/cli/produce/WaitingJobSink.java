@@ -12,9 +12,12 @@ import io.minikafka.client.ProducerRecord;
 import io.minikafka.record.BatchBuilder;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -50,6 +53,9 @@ final class WaitingJobSink implements RecordSink {
   private @Nullable String decodedValue;
 
   private long omitted;
+
+  /** Each run replaces a recurring job, so a later record of the input must have its key. */
+  private final Map<ByteBuffer, Origin> lackingNextRun = new LinkedHashMap<>();
 
   /**
    * Where a record of the input was read.
@@ -113,7 +119,14 @@ final class WaitingJobSink implements RecordSink {
     next.flush();
   }
 
-  void printOmitted() {
+  /** Call it after the last {@link #flush}. */
+  void reportOmitted() throws IOException {
+    if (!lackingNextRun.isEmpty()) {
+      Origin job = lackingNextRun.values().iterator().next();
+      throw new IOException(
+          "the recurring job at offset %d of %s has run or changed since it was read, and was not copied; pause that schedule, and list its jobs again"
+              .formatted(job.offset, job.topic));
+    }
     if (omitted > 0) {
       err.println(ResendRun.describeOmitted(omitted));
     }
@@ -172,11 +185,11 @@ final class WaitingJobSink implements RecordSink {
           "an open transaction may change the job at offset %d of %s; retry when it has ended"
               .formatted(held.origin.offset, held.origin.topic));
     }
-    if (state == JobState.JOB_STATE_REPLACED && held.origin.waited && recurs(held.record)) {
-      // Each run replaces a recurring job, and a listing does not have the new record.
-      throw new IOException(
-          "the recurring job at offset %d of %s has run or changed since it was listed; pause that schedule, and list its jobs again"
-              .formatted(held.origin.offset, held.origin.topic));
+    ByteBuffer key = ByteBuffer.wrap(held.record.key().orElse(new byte[0]));
+    if (state == JobState.JOB_STATE_REPLACED && recurs(held.record)) {
+      lackingNextRun.put(key, held.origin);
+    } else {
+      lackingNextRun.remove(key);
     }
     if (state != JobState.JOB_STATE_NOT_FOUND) {
       return state == JobState.JOB_STATE_WAITING;

@@ -78,6 +78,8 @@ class ScheduleCommandsIT {
       String listed = dir.resolve("listed").toString();
       Files.writeString(Path.of(listed), rig.ok("schedule", "jobs", "later", "--output", "json"));
       rig.ok("produce", "piped", "--input", "json", "--file", listed);
+      String consumed = dir.resolve("consumed").toString();
+      Files.writeString(Path.of(consumed), rig.ok("consume", "later", "--output", "json"));
       rig.ok("search", "later", "--resend-to", "resent");
       for (String name : List.of("later", "piped", "resent")) {
         assertContains("@yearly (Europe/Berlin)", rig.ok("schedule", "jobs", name));
@@ -88,8 +90,11 @@ class ScheduleCommandsIT {
       }
       assertEquals("x\nx\nx\n", rig.ok("consume", "jobs"));
       assertFalse(rig.ok("consume", "jobs", "--output", "json").contains("cron"));
-      assertFails(
-          "list its jobs again", rig.run("produce", "piped", "--input", "json", "--file", listed));
+      List<String> pipe = List.of("produce", "piped", "--input", "json", "--file");
+      assertFails("list its jobs again", run(rig, pipe, listed));
+      assertFails("list its jobs again", run(rig, pipe, consumed));
+      Files.writeString(Path.of(consumed), rig.ok("consume", "later", "--output", "json"));
+      assertEquals(0, run(rig, pipe, consumed).exitCode());
 
       rig.ok("schedule", "cancel", "later", "a");
       assertContains("no longer repeats", rig.ok("schedule", "jobs", "later", "a"));
