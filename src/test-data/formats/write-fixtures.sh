@@ -139,8 +139,19 @@ done
 # A used topic, whose only group is deleted.
 create mails
 seq 3 | "$m" produce mails
-"$m" consume mails --group mailers
-"$m" group delete mailers --yes
+post "receipts/$(post groups/mailers/topics/mails/next)/accept"
+# The HTTP worker remains a member for one session timeout.
+until "$m" group delete mailers --yes; do sleep 5; done
+
+# Format and catalog version 9: a queue with a snoozed job, a job with an ID, and a delayed and a recurring job.
+# Its schedule is paused, and it keeps finished jobs, so that the contents do not change as the fixture ages.
+"$m" topic create invoices --queue --config retention.finished.ms=36500d
+echo snoozed | "$m" produce invoices
+post "receipts/$(post groups/invoices/topics/invoices/next)/return?delay=24h"
+curl -fsS -d once "http://$MINIKAFKA_ADMIN/v1/topics/invoices/records?id=once"
+"$m" schedule pause invoices.later
+echo delayed | "$m" produce invoices --id delayed --at +1d
+echo nightly | "$m" produce invoices --id nightly --cron '0 6 * * *' --zone Europe/Berlin
 
 # Format version 2. This comes later, because its member and its transaction time out.
 create kafka --config message.timestamp.type=LogAppendTime
@@ -207,6 +218,12 @@ start
   expect user list
   expect quota list
   expect group dead-letters sent
+  expect consume invoices
+  expect consume invoices.later
+  printf '%s\n' '$ schedule jobs invoices.later nightly' '{"cron":"0 6 * * *","zone":"Europe/Berlin"}'
+  printf '%s\n' '$ topic describe invoices' \
+    '{"/settings/schedule.topic/value":"invoices.later","/settings/retention.finished.ms/value":"3153600000000"}'
+  printf '%s\n' '$ group describe invoices' '{"totalLagRecords":2}'
   printf '%s\n' '$ group describe encoders' '{"totalLagRecords":60,"totalInFlightRecords":40}'
   # Error texts expire, so they are not compared.
   printf '%s\n' '$ group configs bouncers' \
