@@ -83,22 +83,29 @@ class TopicRestoreTest extends UndoRig {
   @Test
   void aRestoredTopicRemembersItsDeletedGroups() throws Exception {
     broker.createTopic("t", 1);
-    produce("t", "a", 5);
-    commit("billing", 3);
-    admin.deleteConsumerGroups(List.of("billing")).all().get();
+    produce("t", "a", 3);
+    assertEquals(List.of(0L, 1L, 2L), runJobs("billing", 3));
+    admin.deleteShareGroups(List.of("billing")).all().get();
+    produce("t", "b", 2);
     delete("t");
     restore(UNDELETE);
+    assertEquals(List.of(3L, 4L), runJobs("billing", 2));
+  }
+
+  /** Accepts at least this many jobs of the topic "t", and returns their offsets. */
+  private List<Long> runJobs(String group, int jobs) {
     try (var worker =
         new KafkaShareConsumer<>(
-            broker.clientConfig("group.id", "billing"),
+            broker.clientConfig("group.id", group),
             new ByteArrayDeserializer(),
             new ByteArrayDeserializer())) {
       worker.subscribe(List.of("t"));
       List<Long> offsets = new ArrayList<>();
-      while (offsets.isEmpty()) {
+      while (offsets.size() < jobs) {
         worker.poll(POLL).forEach(record -> offsets.add(record.offset()));
       }
-      assertEquals(3, offsets.getFirst());
+      worker.commitSync();
+      return offsets;
     }
   }
 
