@@ -1029,9 +1029,9 @@ class _Handler:
         if self._needs_thread:
             threads.start(partial(context.run, self._call, run), on_end)
         else:
-            ended = context.run(self._call_on_loop, run, partial(self._function, run.job))
-            ended.add_done_callback(
-                lambda _: threads.post(on_end, asyncio.CancelledError() if ended.cancelled() else ended.result())
+            # A callback that captured its future would form a cycle, which keeps a failed handler's variables.
+            context.run(self._call_on_loop, run, partial(self._function, run.job)).add_done_callback(
+                lambda ended: threads.post(on_end, asyncio.CancelledError() if ended.cancelled() else ended.result())
             )
 
     def _call(self, run: _Run) -> BaseException | None:

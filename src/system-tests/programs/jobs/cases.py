@@ -208,6 +208,7 @@ def variables_of_failed_jobs():
         raise OSError(large.is_set())
 
     async def handle_as_coroutine(job):
+        await asyncio.sleep(0.05)  # The worker then waits for it, as for any real handler.
         handle(job)
 
     for handler in handle, handle_as_coroutine:
