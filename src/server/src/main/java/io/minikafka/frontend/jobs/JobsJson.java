@@ -1,14 +1,12 @@
 package io.minikafka.frontend.jobs;
 
 import static io.minikafka.frontend.jobs.ResponseWriter.copy;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.minikafka.broker.jobs.Job;
 import io.minikafka.broker.jobs.JobBytes;
 import io.minikafka.broker.jobs.Jobs;
-import io.minikafka.broker.jobs.Receipt;
 import io.minikafka.codec.Bytes;
 import io.minikafka.record.RecordView;
 import io.minikafka.record.Utf8;
@@ -27,6 +25,19 @@ import java.util.Deque;
 final class JobsJson implements ResponseWriter.Body {
   /** A multiple of 3, so that the base64 of the slices can be concatenated. */
   private static final int SLICE_BYTES = 1536;
+
+  /** A control character becomes a backslash, a "u" and four digits. */
+  private static final int MAX_ESCAPE_BYTES = 6;
+
+  /** JSON's escape for each unsigned byte; null if it needs none. */
+  private static final byte[][] ESCAPES = new byte[256][];
+
+  static {
+    for (char c = 0; c <= '\\'; c++) {
+      byte[] escaped = JsonStringEncoder.getInstance().quoteAsUTF8(String.valueOf(c));
+      ESCAPES[c] = escaped.length > 1 ? escaped : null;
+    }
+  }
 
   /**
    * The layout of a record, whose key, headers and value follow each other.
@@ -50,6 +61,7 @@ final class JobsJson implements ResponseWriter.Body {
 
   private final Jobs<Head> jobs;
   private final Deque<Field> fields = new ArrayDeque<>();
+  private final int expectedBytes;
 
   /** The JSON that is due after the queued fields. */
   private final StringBuilder syntax = new StringBuilder("{\"jobs\":[");
@@ -61,6 +73,8 @@ final class JobsJson implements ResponseWriter.Body {
 
   JobsJson(Jobs<Head> jobs) {
     this.jobs = jobs;
+    this.expectedBytes =
+        64 + jobs.taken().stream().mapToInt(job -> 256 + job.value().length() / 4 * 5).sum();
   }
 
   @Override
@@ -70,7 +84,7 @@ final class JobsJson implements ResponseWriter.Body {
 
   @Override
   public Buffer next(int bytes) {
-    var out = new StringBuilder();
+    Buffer out = Buffer.buffer(Math.min(expectedBytes, bytes + 2 * SLICE_BYTES));
     while (out.length() < bytes && hasNext()) {
       if (!fields.isEmpty()) {
         writeSlice(fields.pop(), out);
@@ -81,21 +95,25 @@ final class JobsJson implements ResponseWriter.Body {
         nextJob++;
       } else {
         String gone = jobs.gone().stream().map(one -> '"' + one.text() + '"').collect(joining(","));
-        out.append(syntax + "],\"gone\":[" + gone + "],\"lockMs\":" + jobs.lockMs() + "}");
+        out.appendString(syntax + "],\"gone\":[" + gone + "],\"lockMs\":" + jobs.lockMs() + "}");
         nextJob++;
       }
     }
-    return Buffer.buffer(out.toString().getBytes(ISO_8859_1));
+    return out;
   }
 
   private void queueJob(Job<Head> job) {
     Head head = job.head();
-    Receipt receipt = job.receipt();
     syntax
-        .append((nextJob == 0 ? "" : ",") + "{\"receipt\":\"" + receipt.text() + "\"")
+        .append(nextJob == 0 ? "" : ",")
+        .append("{\"receipt\":\"")
+        .append(job.receipt().text())
         .append(
-            ",\"attempt\":" + job.attempt() + ",\"partition\":" + receipt.partition().partition())
-        .append(",\"offset\":" + receipt.offset() + ",\"timestamp\":" + head.timestamp);
+            "\",\"attempt\":"
+                + job.attempt()
+                + ",\"partition\":"
+                + job.receipt().partition().partition())
+        .append(",\"offset\":" + job.receipt().offset() + ",\"timestamp\":" + head.timestamp);
     if (head.keyBytes >= 0) {
       queue(",\"key", job.value().relative(-head.headersBytes - head.keyBytes, head.keyBytes));
     }
@@ -137,18 +155,43 @@ final class JobsJson implements ResponseWriter.Body {
     }
   }
 
-  /** Each char of {@code out} is one byte, so a slice may end within a UTF-8 sequence. */
-  private void writeSlice(Field field, StringBuilder out) {
+  private void writeSlice(Field field, Buffer out) {
     byte[] slice = copy(field.bytes.relative(0, Math.min(SLICE_BYTES, field.bytes.length())));
-    out.append(field.before);
+    out.appendString(field.before);
     if (field.isText) {
-      out.append(JsonStringEncoder.getInstance().quoteAsString(new String(slice, ISO_8859_1)));
+      appendEscaped(slice, out);
     } else {
-      out.append(Base64.getEncoder().encodeToString(slice));
+      out.appendBytes(Base64.getEncoder().encode(slice));
     }
     int left = field.bytes.length() - slice.length;
     if (left > 0) {
       fields.push(new Field("", field.bytes.relative(slice.length, left), field.isText));
     }
+  }
+
+  /** Copies the runs between escapes whole, because this is the largest cost of taking a job. */
+  private static void appendEscaped(byte[] utf8, Buffer out) {
+    byte[] json = new byte[MAX_ESCAPE_BYTES * utf8.length];
+    int length = 0;
+    for (int from = 0; from < utf8.length; ) {
+      int end = nextEscape(utf8, from);
+      System.arraycopy(utf8, from, json, length, end - from);
+      length += end - from;
+      if (end < utf8.length) {
+        for (byte part : ESCAPES[utf8[end] & 0xff]) {
+          json[length++] = part;
+        }
+      }
+      from = end + 1;
+    }
+    out.appendBytes(json, 0, length);
+  }
+
+  private static int nextEscape(byte[] utf8, int from) {
+    int at = from;
+    while (at < utf8.length && ESCAPES[utf8[at] & 0xff] == null) {
+      at++;
+    }
+    return at;
   }
 }
